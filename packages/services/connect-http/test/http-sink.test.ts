@@ -149,7 +149,9 @@ test('Retry-After is obeyed, and a long wait returns to the worker in between', 
 });
 
 test('only the records that the endpoint does not accept are rejected, and the rest of their batch keeps its order', async (t) => {
-  const { start, bodies } = await endpoint(t, ({ body }) => (body.includes('bad') ? 422 : 200));
+  const { start, bodies } = await endpoint(t, ({ body }) =>
+    body.includes('bad') ? { status: 422, body: `no such\ncustomer ${'x'.repeat(5000)}` } : 200,
+  );
   await using run = await start({ ...BATCHES, 'errors.tolerance': 'all' });
   await run.put(records('1', 'bad', '3', '4', null, '6'));
   assert.deepEqual(
@@ -161,7 +163,9 @@ test('only the records that the endpoint does not accept are rejected, and the r
     [1, 4],
   );
   await using strict = await start();
-  await assert.rejects(strict.put(records('bad')), /status 422/);
+  await assert.rejects(strict.put(records('bad')), (error: Error) =>
+    /status 422: no such customer x{1007}$/.test(error.message),
+  );
 });
 
 test('a status that concerns all records fails the task, even if errors are tolerated', async (t) => {

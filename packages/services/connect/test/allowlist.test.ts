@@ -224,12 +224,22 @@ test("the S3 sink signs with the worker's credentials only for a bucket or a ser
     check({ 's3.region': 'evil.example/#' }),
     check({}),
     check({}, ['*', 'https://s3.amazonaws.com/lake2']),
+    check({ ...store, 's3.proxy.url': 'http://proxy' }, ['*', 'http://store:9000']),
+    check({ ...store, 's3.credentials.provider.sts.endpoint': 'http://sts' }, ['*', 'http://store:9000']),
   ])
     assert.throws(refused, /must not get the worker's AWS credentials/);
   check({ 's3.region': 'eu-west-1' }, ['https://s3.amazonaws.com/lake'])();
   check({}, ['https://s3.amazonaws.com'])();
   check({ ...store, 'aws.access.key.id': 'own' })();
   check(store, ['*', 'http://store:9000'])();
+});
+
+test('each host and each file of a PostgreSQL URL with several hosts is checked', () => {
+  const resources = resourcesIn({ 'connection.url': 'jdbc:postgresql://a:1,b:2/db?sslkey=/key' }, false);
+  assert.deepEqual(
+    resources.map(({ value }) => value.split('?')[0]),
+    ['jdbc:postgresql://a:1/db', '/key', 'jdbc:postgresql://b:2/db', '/key'],
+  );
 });
 
 test('a worker does not start if another user has planted its directory for files', needsPosix, async (t) => {

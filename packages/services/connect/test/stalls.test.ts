@@ -6,6 +6,7 @@ import { MetricsRegistry, renderPrometheus } from '@skarab/telemetry';
 import { startBroker } from '@skarab/testing';
 import { until } from '../../../../tests/harness/eventually.ts';
 import { ignoredFilters, ignoredSettings, misspelledSettings } from '../src/core/ignored-settings.ts';
+import { watchConsumer } from '../src/job/consumer-watch.ts';
 import { DeliveryWatch, settle } from '../src/job/delivery-watch.ts';
 import type { JobScope } from '../src/job/job-scope.ts';
 import { STALL_MS, Stalls } from '../src/job/stalls.ts';
@@ -152,6 +153,26 @@ test('a call that hangs and a topic that gets no acknowledgement become stalls, 
   settle(stuck);
   await pass(2000);
   assert.deepEqual(reasons, []);
+});
+
+test('a partition that cannot be read becomes a stall, while the consumer reads the others', async (t) => {
+  t.after(() => broker.faults.clear());
+  for (const topic of ['healthy', 'offline']) await broker.createTopic({ topic });
+  broker.faults.fail('Fetch', 'LEADER_NOT_AVAILABLE', { topic: 'offline', times: Number.MAX_SAFE_INTEGER });
+  await using consumer = (await broker.client()).consumer({ autoOffsetReset: 'earliest' });
+  consumer.assign(['healthy', 'offline'].map((topic) => ({ topic, partition: 0 })));
+  void Array.fromAsync(consumer);
+  const isOnlyOffline = (): boolean => String(consumer.unreachable().map(({ topic }) => topic)) === 'offline';
+  await until(isOnlyOffline);
+
+  const clock = new ManualClock(0);
+  let reason: string | undefined;
+  const stalls = new Stalls(clock, String, ([first]) => {
+    reason = first?.reason;
+  });
+  watchConsumer({ clock, stalls }, consumer);
+  await clock.advance(2 * STALL_MS);
+  assert.match(reason!, /^offline-0 cannot be read/);
 });
 
 test('a misspelled setting gets a suggestion, and is an error if it would have kept data out', () => {

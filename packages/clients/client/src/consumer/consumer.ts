@@ -32,6 +32,7 @@ export interface PartitionPosition extends TopicPartition {
 }
 
 const CLOSE_TIMEOUT_MS = 30_000;
+const OVERDUE_MS = 5000;
 
 /**
  * Reads records, alone or as a member of a group. Create an instance with `Kafka.consumer()`.
@@ -269,6 +270,18 @@ export class Consumer<Key = Buffer, Value = Buffer>
   /** Returns the current stalls. The list is empty while the consumer makes progress. */
   stalls(): Stall[] {
     return this.#supply.stalls();
+  }
+
+  /**
+   * Returns the partitions that have nothing left to process, and whose latest fetch has failed or is overdue, as when
+   * they have no leader. Their lag is unknown.
+   * @internal
+   */
+  unreachable(): TopicPartition[] {
+    const overdueMs = this.#context.clock.monotonicMs() - this.#config.settings.fetchMaxWaitMs - OVERDUE_MS;
+    return [...this.#supply.assignment]
+      .filter((one) => one.isProcessed && !one.isPaused && (one.failures > 0 || one.respondedAtMs < overdueMs))
+      .map(({ topic, partition }) => ({ topic, partition }));
   }
 
   /** Returns the current metrics of this consumer. The metric names are the same as in the Java clients. */

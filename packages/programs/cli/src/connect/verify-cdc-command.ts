@@ -1,5 +1,5 @@
 /** `skarab verify-cdc`: compares the tables of a PostgreSQL source with their topics or their copies. */
-import { type Command, type OptionValues, parseWithOperands, UsageError } from '@skarab/command-line';
+import { type Command, parseWithOperands, UsageError } from '@skarab/command-line';
 
 const options = {
   sink: {
@@ -22,8 +22,6 @@ const options = {
   },
   json: { help: 'Print one line of JSON for each table.', noEnv: true },
 } as const;
-
-export type VerifyCdcOptions = OptionValues<typeof options>;
 
 export const verifyCdcCommand: Command = {
   name: 'skarab verify-cdc',

@@ -5,7 +5,11 @@ import { type ProgramContext, Progress } from '@skarab/command-line';
 import { readClientProperties } from '@skarab/command-line/client-properties';
 import { OfflineConnectors } from '@skarab/connect';
 import { type TableReport, verifyTables } from '@skarab/connect-postgres/verify';
-import type { VerifyCdcOptions } from './verify-cdc-command.ts';
+
+type VerifyCdcOptions = Record<
+  'sink' | 'bootstrap-server' | 'command-config' | 'worker' | 'tables' | 'wait',
+  string | undefined
+> & { readonly json: boolean };
 
 const MAX_PRINTED_KEYS = 20;
 const EXIT_CODES = { equal: 0, different: 1, unverified: 3 };

@@ -50,3 +50,20 @@ test('a line of COPY distinguishes a null from the text \\N', () => {
 test('a position keeps all 64 bits as a string', () => {
   assert.equal(formatLsn(parseLsn('7FFFFFFF/FFFFFFFF')), '7FFFFFFF/FFFFFFFF');
 });
+
+test('a large value becomes a string only if a record needs its column', () => {
+  const value = (size: number): Buffer => {
+    const bytes = Buffer.alloc(5 + size, 't');
+    bytes.writeUInt32BE(size, 1);
+    return bytes;
+  };
+  const insert = Buffer.concat([
+    Buffer.alloc(25),
+    Buffer.from('I\0\0\0\x07N\0\x03'),
+    value(3),
+    value(2 << 20),
+    value(2 << 20),
+  ]);
+  const message = decodeMessage(insert, (relationId, index) => relationId === 7 && index === 2);
+  assert.deepEqual('after' in message && message.after!.map((text) => text!.length), [3, 0, 2 << 20]);
+});

@@ -8,8 +8,8 @@ import { quoteIdentifier, quoteLiteral, quoteTable } from '../connection/sql.ts'
 import { idOf } from '../core/capture-filters.ts';
 import { splitEntries } from '../core/patterns.ts';
 import type { SourceSettings } from '../core/settings.ts';
+import type { CaptureDependencies } from './capture-dependencies.ts';
 import type { ListedTable } from './catalog.ts';
-import type { TaskDependencies } from './task-dependencies.ts';
 
 export interface Publication {
   readonly id: number;
@@ -58,7 +58,7 @@ export async function readPublication(connection: Connection, name: string): Pro
  * @throws PermanentError
  * @throws the errors of `Connection`.
  */
-export async function preparePublication(connection: Connection, dependencies: TaskDependencies): Promise<void> {
+export async function preparePublication(connection: Connection, dependencies: CaptureDependencies): Promise<void> {
   const { context, catalog, capture, watch } = dependencies;
   const { settings, logger } = context;
   const [name, mode] = [settings['publication.name'], settings['publication.autocreate.mode']];
@@ -157,7 +157,7 @@ function hasRestrictedPartition(
  * A publication for all tables would then gain nothing, and would break every keyless table that is created later.
  */
 function namesItsTables(
-  { settings, properties }: TaskDependencies['context'],
+  { settings, properties }: CaptureDependencies['context'],
   captured: readonly ListedTable[],
 ): boolean {
   const ids = new Set(captured.map((table) => idOf(table).toLowerCase()));
@@ -175,7 +175,7 @@ function namesItsTables(
  */
 async function giveIdentities(
   connection: Connection,
-  { context }: TaskDependencies,
+  { context }: CaptureDependencies,
   tables: readonly ListedTable[],
 ): Promise<void> {
   const identityOf = identityRules(context.settings);

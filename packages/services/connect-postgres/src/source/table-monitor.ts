@@ -8,10 +8,10 @@ import { DatabaseError, TableBusyError } from '../connection/database-error.ts';
 import { ownRowsOf } from '../connection/sql.ts';
 import { idOf } from '../core/capture-filters.ts';
 import type { Gap, TableFacts } from '../core/table-watch.ts';
+import type { CaptureDependencies } from './capture-dependencies.ts';
 import type { ListedTable, Published } from './catalog.ts';
 import { inSession } from './connections.ts';
 import { isMaintained, membershipOf, namesOf, type Publication, readPublication } from './publication.ts';
-import type { TaskDependencies } from './task-dependencies.ts';
 
 const OPERATIONS = { c: 'inserts', u: 'updates', d: 'deletes', t: 'truncations' };
 const MAX_LISTED_GAPS = 20;
@@ -19,11 +19,11 @@ const MAX_LISTED_GAPS = 20;
 export class TableMonitor {
   /** Called with the new value of the offset field `table_states`. */
   onChanged: (states: string | null) => void = () => {};
-  readonly #dependencies: Omit<TaskDependencies, 'monitor'>;
+  readonly #dependencies: CaptureDependencies;
   readonly #reported = new Map<string, string | undefined>();
   #published = new Map<string, Published>();
 
-  constructor(dependencies: Omit<TaskDependencies, 'monitor'>) {
+  constructor(dependencies: CaptureDependencies) {
     this.#dependencies = dependencies;
   }
 

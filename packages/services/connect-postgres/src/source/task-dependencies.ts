@@ -1,23 +1,7 @@
 /** The objects that the components of one source task share. */
-import type { SourceTaskContext } from '@skarab/connector';
-import type { CaptureConfig } from '../core/capture.ts';
-import type { RecordFactory } from '../core/record-factory.ts';
-import type { sourceSettings } from '../core/settings.ts';
-import type { SnapshotQueue } from '../core/snapshot-queue.ts';
-import type { TableWatch } from '../core/table-watch.ts';
-import type { Catalog } from './catalog.ts';
+import type { CaptureDependencies } from './capture-dependencies.ts';
 import type { TableMonitor } from './table-monitor.ts';
 
-export interface TaskDependencies {
-  readonly context: SourceTaskContext<typeof sourceSettings>;
-  readonly capture: CaptureConfig;
-  readonly catalog: Catalog;
-  readonly records: RecordFactory;
-  readonly watch: TableWatch;
+export interface TaskDependencies extends CaptureDependencies {
   readonly monitor: TableMonitor;
-  readonly queue: SnapshotQueue;
-  /** The maximum number of changes or rows in a batch. */
-  readonly batchLength: number;
-  /** Aborts when the task stops or closes. The abort closes all connections except the streaming connection. */
-  readonly signal: AbortSignal;
 }

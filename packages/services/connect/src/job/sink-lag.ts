@@ -15,7 +15,8 @@ export class SinkLag {
       const lags = consumer.positions().map((position) => this.#lagMs(position, position.lag, nowMs));
       const highestMs = lags.reduce<number>((most, lagMs) => Math.max(most, lagMs ?? 0), 0);
       // An unknown lag must not look like zero.
-      const isUnknown = lags.length < consumer.assignment.length || lags.includes(undefined);
+      const isUnknown =
+        lags.length < consumer.assignment.length || lags.includes(undefined) || consumer.unreachable().length > 0;
       return isUnknown && highestMs === 0 ? [] : highestMs / 1000;
     });
   }

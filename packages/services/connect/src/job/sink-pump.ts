@@ -9,6 +9,7 @@ import { isRetriable, messageOf } from '../core/connect-error.ts';
 import { captureFailure } from '../core/restart-policy.ts';
 import { keyOf, SinkProgress } from '../core/sink-progress.ts';
 import { type Blocked, BlockedPartitions } from './blocked-partitions.ts';
+import { watchConsumer } from './consumer-watch.ts';
 import type { DeadLetterQueue } from './dead-letter-queue.ts';
 import type { JobScope } from './job-scope.ts';
 import type { Eventually } from './record-stages.ts';
@@ -71,11 +72,7 @@ export class SinkPump {
     this.#blocked = new BlockedPartitions(scope, this.#consumer);
     this.#lag = new SinkLag(scope, this.#consumer);
     this.#watch = scope.stalls.watch('external', () => 'A call to the external system has not returned yet.');
-    scope.stalls.poll('consume', () =>
-      this.#consumer.stalls().some(({ what }) => what !== 'handler')
-        ? 'The consumer gets no response from Kafka. Check that the brokers are available.'
-        : undefined,
-    );
+    watchConsumer(scope, this.#consumer);
 
     const prefix = 'kafka_connect_sink_task';
     scope.addMetric('counter', `${prefix}_sink_record_read_total`, 'Records that were consumed', () => this.#read);

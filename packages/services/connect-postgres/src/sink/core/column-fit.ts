@@ -8,7 +8,6 @@
 import { DataError, type Field } from '@skarab/connector';
 import { assertCount } from './assertion.ts';
 import { columnTypeOf } from './column-values.ts';
-import type { Column } from './table-changes.ts';
 
 /** For each type that can change a value, the type in which the value is compared. */
 const WIDEST = new Map(
@@ -51,7 +50,10 @@ export interface ColumnFit {
  *
  * @throws DataError if the column is for times, and the field is a plain number.
  */
-export function columnFit({ name, schema }: Field, { typeName, baseType }: Column): ColumnFit | undefined {
+export function columnFit(
+  { name, schema }: Field,
+  { typeName, baseType }: Record<'typeName' | 'baseType', string>,
+): ColumnFit | undefined {
   const [element, brackets] = typeName.startsWith('_') ? [typeName.slice(1), '[]'] : [typeName, ''];
   const widest = WIDEST.get(element);
   if (widest === undefined) return undefined;

@@ -14,7 +14,7 @@ const FILTERED = { 'publication.autocreate.mode': 'filtered' };
 const LARGE = `(select string_agg(md5(i::text), '') from generate_series(1, 300) i)`;
 const stallOf = (source: TestSource, cause: string): string => source.run.stalls.get(cause)?.reason ?? '';
 
-async function checkSurroundings(t: TestContext, postgres: Postgres): Promise<void> {
+async function checkEnvironment(t: TestContext, postgres: Postgres): Promise<void> {
   let count = 0;
   const create = (sql: string, settings: Record<string, string> = {}): Promise<TestSource> =>
     TestSource.create(postgres, `db${++count}`, sql, { 'slot.guard.interval.ms': '50', ...settings });
@@ -234,9 +234,9 @@ async function checkSurroundings(t: TestContext, postgres: Postgres): Promise<vo
 }
 
 for (const version of POSTGRES_VERSIONS)
-  test(`the surroundings of the source in PostgreSQL ${version}`, async (t) => {
+  test(`the environment of the source in PostgreSQL ${version}`, async (t) => {
     const postgres = await startPostgres(t, { version });
-    if (postgres !== undefined) await checkSurroundings(t, postgres);
+    if (postgres !== undefined) await checkEnvironment(t, postgres);
   });
 
 test('a value that is too long for a string matters only if it is captured', {
