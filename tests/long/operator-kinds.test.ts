@@ -44,7 +44,8 @@ const apply = ({ kubernetes }: OperatedCluster, ...items: object[]) =>
 function untilState(cluster: OperatedCluster, object: string, type = 'Ready'): Promise<void> {
   return cluster.kubernetes.untilNo(async () => {
     const { metadata, status } = JSON.parse(await cluster.kubernetes.kubectl('get', object, '--output=json'));
-    return status?.observedGeneration === metadata.generation && status.conditions[0].type === type
+    const [first, second] = status?.conditions ?? [];
+    return status?.observedGeneration === metadata.generation && first.type === type && second?.type !== 'Reconciling'
       ? undefined
       : `${object}: ${JSON.stringify(status)}`;
   });
@@ -212,6 +213,7 @@ test('the kinds beside a Kafka on Kubernetes', { timeout: 3_000_000 }, async (t)
     ...KAFKA_SPEC,
     kafka: { ...KAFKA_SPEC.kafka, listeners: [...KAFKA_SPEC.kafka.listeners, scram] },
   });
+  await cluster.kubernetes.kubectl('annotate', 'kafka/shop', 'skarab.io/admin-users=ann,bob');
   await cluster.applyPool('nodes', 3, ['controller', 'broker']);
   await cluster.untilReady();
   await cluster.logIn();

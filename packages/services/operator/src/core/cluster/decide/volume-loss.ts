@@ -19,7 +19,7 @@ import { isReady, podOf } from '../pods.ts';
 
 export const DELETE_POD_AND_PVC = 'strimzi.io/delete-pod-and-pvc';
 /** The annotation of a pod or a Kafka that allows a restart to destroy the last copy of a partition. */
-export const ALLOW_DATA_LOSS = 'skarab.io/allow-data-loss';
+const ALLOW_DATA_LOSS = 'skarab.io/allow-data-loss';
 
 export function pvcsOf({ spec, observed }: PodView, node: NodeState): Pvc[] {
   return node.volumes.flatMap(({ name }) => find(observed, PVC, spec.names.pvc(node, name)) ?? []);
