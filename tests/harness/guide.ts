@@ -8,7 +8,7 @@
  * - `retry` repeats it until it succeeds, for a state that the reader is told to wait for.
  * - `fails` expects an exit code other than 0.
  * - `background` leaves it running once it has printed the expected output, as in a second terminal.
- * - `skip` leaves it out. The comment must give the reason.
+ * - `setup` leaves it to tests/long/guide-setup.test.ts, because it downloads, builds a release, or needs root.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -34,6 +34,11 @@ export type Substitutions = readonly (readonly [string | RegExp, string])[];
 
 const HEADING_OR_BLOCK =
   /^#+ (?<heading>.*)$|^(?:<!-- test: (?<mode>\w+)[^>]*-->\n+)?```(?<language>\w*)\n(?<code>[\s\S]*?)^```$/gm;
+
+/** Returns the first block of a language in a Markdown file, whose path is relative to the repository. */
+export function readProgram(path: string, language: string): string {
+  return readFileSync(join(root, path), 'utf8').split(`\`\`\`${language}\n`)[1]!.split('```')[0]!;
+}
 
 /** Returns the `bash` blocks of a Markdown file, whose path is relative to the repository. */
 export function readSteps(path: string): Step[] {
@@ -84,7 +89,7 @@ export class Machine {
 
   async run(step: Step): Promise<void> {
     if (step.mode === 'retry') await eventually(() => this.#runOnce(step), step.commands);
-    else if (step.mode !== 'skip') await this.#runOnce(step);
+    else if (step.mode !== 'setup') await this.#runOnce(step);
   }
 
   /** Runs commands that are not printed in the guide, such as a fault or an additional check. */

@@ -1,10 +1,10 @@
 // Needs Linux.
 /** Runs the programs and commands of docs/connecting.md. */
-import { copyFileSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { type Machine, machineFactory, readSteps, root } from '../../harness/guide.ts';
+import { type Machine, machineFactory, readProgram, readSteps, root } from '../../harness/guide.ts';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { threeMachines } from '../../system/guides/three-machines.ts';
 import { requireThirdParty, skarab, startBroker } from '../harness.ts';
@@ -23,9 +23,8 @@ async function savePrograms(t: TestContext, machine: Machine): Promise<boolean> 
   const software = jvm && (await requireThirdParty(t, 'go')) && (await requireThirdParty(t, 'python'));
   if (jvm === undefined || software === undefined) return false;
 
-  const guide = readFileSync(join(root, GUIDE), 'utf8');
   for (const [language, name] of Object.entries(FILES))
-    writeFileSync(join(machine.home, name), guide.split(`\`\`\`${language}\n`)[1]!.split('```')[0]!);
+    writeFileSync(join(machine.home, name), readProgram(GUIDE, language));
 
   symlinkSync(jvm.libs, join(machine.home, 'libs'));
   for (const name of ['go.mod', 'go.sum']) copyFileSync(join(root, 'tests/interop/go', name), join(machine.home, name));

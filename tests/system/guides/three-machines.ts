@@ -42,7 +42,7 @@ export async function threeMachines(t: TestContext): Promise<ThreeMachines> {
   };
 
   async function follow(steps: readonly Step[]): Promise<void> {
-    for (const step of steps.filter(({ mode }) => mode !== 'skip')) {
+    for (const step of steps.filter(({ mode }) => mode !== 'setup')) {
       const machines = places[/^# On (.*)/.exec(step.commands)?.[1] ?? ''];
       assert.ok(machines, `${step.section}: the block does not say where it runs\n${step.commands}`);
       await Promise.all(machines.map((machine) => machine.run(step)));
