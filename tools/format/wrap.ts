@@ -3,10 +3,8 @@ import { blankLiterals } from '../check/source-text.ts';
 import { MAX_COLUMNS, wrapProse } from './prose.ts';
 
 const LONG_LINE = new RegExp(`^.{${MAX_COLUMNS + 1},}$`, 'm');
-/**
- * Generated files, fixtures and third-party files. A recording is valid only for the exact text of its Java program.
- */
-const EXEMPT = /(^|\/)(generated|testdata|recordings|crds|compose|licences)\/|\.java$/;
+/** Generated files, fixtures and third-party files. */
+const EXEMPT = /(^|\/)(generated|testdata|recordings|licences|kafka-jvm\/java)\/|\/crds\/.*\.yaml$/;
 const DOCSTRING = /^( *)\/\*\*((?:(?!\*\/)[\s\S])*)\*\/$/gm;
 /**
  * Matches consecutive comment lines with the same indentation, except tool directives and shebangs, which must stay as
@@ -21,7 +19,7 @@ export function wrapFile(path: string, text: string): string {
   if (path.endsWith('.md')) return wrapProse(text.split('\n'), MAX_COLUMNS).join('\n');
   if (/\.(ya?ml|sh|bash|service|py)$/.test(path) || /^#!.*sh\n/.test(text)) return wrapLineComments(text, '#');
   if (/\.(go|proto)$/.test(path)) return wrapLineComments(text, '//');
-  if (!/\.(tsx?|[cm]?js)$/.test(path)) return text;
+  if (!/\.(tsx?|[cm]?js|java)$/.test(path)) return text;
 
   const wrapped = wrapLineComments(text, '//', blankLiterals(text, true));
   const code = blankLiterals(wrapped, true);

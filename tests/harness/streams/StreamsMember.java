@@ -27,7 +27,10 @@ import org.apache.kafka.streams.kstream.TableJoined;
 import org.apache.kafka.streams.kstream.TimeWindows;
 import org.apache.kafka.streams.processor.StateStore;
 
-/** Runs the topologies of topologies.ts with Java's library. It is controlled like main.ts; options with a dot are properties of Kafka Streams. */
+/**
+ * Runs the topologies of topologies.ts with Java's library. It is controlled like main.ts; options with a dot are
+ * properties of Kafka Streams.
+ */
 public class StreamsMember {
   public record Person(long id, String name, String email, String creditCard, String city, String state, long dateTime, String extra) {}
   public record Auction(long id, String itemName, String description, long initialBid, long reserve, long dateTime, long expires, long seller, int category, String extra) {}
@@ -72,7 +75,8 @@ public class StreamsMember {
       if (state == KafkaStreams.State.ERROR) Runtime.getRuntime().halt(1);
     });
     streams.start();
-    // A member is also running between joining and its first assignment, and gets its tasks a moment before it leaves that state.
+    // A member is also running between joining and its first assignment, and gets its tasks a moment before it leaves
+    // that state.
     for (int times = 0; times < 3; times = runsTasks(streams) ? times + 1 : 0) Thread.sleep(10);
     return streams;
   }

@@ -6,7 +6,10 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.testcontainers.kafka.KafkaContainer;
 import org.testcontainers.utility.DockerImageName;
 
-/** Starts the image of the first argument with Testcontainers' module for apache/kafka, and prints where a record was appended. */
+/**
+ * Starts the image of the first argument with Testcontainers' module for apache/kafka, and prints where a record was
+ * appended.
+ */
 public class WithTestcontainers {
   public static void main(String[] args) throws Exception {
     var image = DockerImageName.parse(args[0]).asCompatibleSubstituteFor("apache/kafka");

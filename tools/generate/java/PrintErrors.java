@@ -3,8 +3,8 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Prints each protocol error's code, its name, whether it is retriable, whether the client must refresh its metadata before a retry, and its
- * default message, which is empty for NONE.
+ * Prints each protocol error's code, its name, whether it is retriable, whether the client must refresh its metadata
+ * before a retry, and its default message, which is empty for NONE.
  */
 public final class PrintErrors {
     public static void main(String[] args) {

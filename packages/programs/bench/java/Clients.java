@@ -43,7 +43,10 @@ final class Clients {
         return new KafkaConsumer<>(p, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
-    /** Uses TLS if the option {@code caFile} names a PEM file with the broker's CA certificate, and then SCRAM if there is a {@code user}. */
+    /**
+     * Uses TLS if the option {@code caFile} names a PEM file with the broker's CA certificate, and then SCRAM if there
+     * is a {@code user}.
+     */
     private static void secure(Properties p, Options o) {
         String caFile = o.text("caFile", "");
         if (caFile.isEmpty()) return;
@@ -64,7 +67,10 @@ final class Clients {
         return result;
     }
 
-    /** Assigns partitions and seeks to their beginning. The calls of {@code position} look up the offsets before the measurement. */
+    /**
+     * Assigns partitions and seeks to their beginning. The calls of {@code position} look up the offsets before the
+     * measurement.
+     */
     static void toBeginning(KafkaConsumer<byte[], byte[]> consumer, List<TopicPartition> partitions) {
         consumer.assign(partitions);
         consumer.seekToBeginning(partitions);

@@ -6,7 +6,10 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 
-/** Reads a topic from the beginning with consumers that share its partitions, until they have received {@code records} in total. */
+/**
+ * Reads a topic from the beginning with consumers that share its partitions, until they have received {@code records}
+ * in total.
+ */
 final class ConsumeLoad {
     private final Options o;
     private final long total;

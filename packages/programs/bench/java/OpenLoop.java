@@ -8,8 +8,9 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Sends at a fixed rate, however slow the responses are, from one thread over one or more producers. Unless {@code follow=false}, a consumer
- * reads the records. Latencies count from a record's scheduled send time, so that a stall shows in all records that it delays.
+ * Sends at a fixed rate, however slow the responses are, from one thread over one or more producers. Unless {@code
+ * follow=false}, a consumer reads the records. Latencies count from a record's scheduled send time, so that a stall
+ * shows in all records that it delays.
  */
 final class OpenLoop {
     private static final long DRAIN_NANOS = 20_000_000_000L;

@@ -2,7 +2,8 @@ import java.nio.ByteBuffer;
 import java.util.Random;
 
 /**
- * Record values that compress about as well as real ones, to a bit more than half: every second byte is a random letter.
+ * Record values that compress about as well as real ones, to a bit more than half: every second byte is a random
+ * letter.
  *
  * <p>The values take at most 16 MiB; they repeat after that.
  */

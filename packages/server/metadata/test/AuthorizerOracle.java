@@ -21,8 +21,8 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
 
 /**
- * Reads lines with fields that tabs separate. `config SUPER_USERS ALLOW_EVERYONE` forgets all ACLs, `acl …` adds one, and for `action …` it writes
- * whether the action is allowed on the resource, and on any resource of the type.
+ * Reads lines with fields that tabs separate. `config SUPER_USERS ALLOW_EVERYONE` forgets all ACLs, `acl …` adds one,
+ * and for `action …` it writes whether the action is allowed on the resource, and on any resource of the type.
  */
 public class AuthorizerOracle {
     private record Client(KafkaPrincipal principal, InetAddress clientAddress) implements AuthorizableRequestContext {

@@ -36,8 +36,9 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Reads a JSON list of cases from standard input, runs them with the JVM's own configuration classes, and prints a JSON list of outcomes.
- * An outcome is {"ok": …} or {"error": text, "code": number}, with the error that a controller or broker would return.
+ * Reads a JSON list of cases from standard input, runs them with the JVM's own configuration classes, and prints a JSON
+ * list of outcomes. An outcome is {"ok": …} or {"error": text, "code": number}, with the error that a controller or
+ * broker would return.
  */
 public final class ConfigOracle {
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -5,7 +5,10 @@ import java.util.HexFormat;
 import javax.security.auth.x500.X500Principal;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
-/** Writes a line per line of input: for `name X`, the encoding and the text of an X.500 name; for `map RULES\tX`, what Kafka maps X to. */
+/**
+ * Writes a line per line of input: for `name X`, the encoding and the text of an X.500 name; for `map RULES\tX`, what
+ * Kafka maps X to.
+ */
 public class PrincipalOracle {
     public static void main(String[] args) throws Exception {
         var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

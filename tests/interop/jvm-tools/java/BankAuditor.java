@@ -19,11 +19,13 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * Reads the committed entries of some banks (see BankProcessor) and the committed offsets of their groups, until its input ends: BankAuditor BOOTSTRAP PARTITIONS BANK…
+ * Reads the committed entries of some banks (see BankProcessor) and the committed offsets of their groups, until its
+ * input ends: BankAuditor BOOTSTRAP PARTITIONS BANK…
  *
- * Prints "ready", and then "entry BANK PARTITION OFFSET VALUE" for each entry. Between these, it prints "offsets BANK …" with PARTITION:OFFSET for each partition of
- * orders whose committed offset is stable, requested after the entries above were read. "reached BANK" follows once it has read the entries' partitions up to their end
- * offsets at that time, including open transactions.
+ * Prints "ready", and then "entry BANK PARTITION OFFSET VALUE" for each entry. Between these, it prints "offsets BANK
+ * …" with PARTITION:OFFSET for each partition of orders whose committed offset is stable, requested after the entries
+ * above were read. "reached BANK" follows once it has read the entries' partitions up to their end offsets at that
+ * time, including open transactions.
  */
 public final class BankAuditor {
     private static final Duration POLL = Duration.ofMillis(50);

@@ -13,8 +13,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /**
  * Writes orders of transfers for some banks until its input ends: BankOrders BOOTSTRAP SEED PARTITIONS ACCOUNTS BANK…
  *
- * Creates the topics "orders-BANK" and "entries-BANK". An order is "PARTITION-OFFSET FROM TO AMOUNT", with its own partition and offset, and the numbers of two accounts.
- * Prints "ready", and in the end "ended BANK …" with PARTITION:END for each partition of orders. Exits with code 1 if anything fails.
+ * Creates the topics "orders-BANK" and "entries-BANK". An order is "PARTITION-OFFSET FROM TO AMOUNT", with its own
+ * partition and offset, and the numbers of two accounts. Prints "ready", and in the end "ended BANK …" with
+ * PARTITION:END for each partition of orders. Exits with code 1 if anything fails.
  */
 public final class BankOrders {
     private static final long PAUSE_MS = 12;

@@ -18,14 +18,17 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Executes the orders of a bank (see BankOrders) until its input ends: BankProcessor BOOTSTRAP BANK SLOT LIFE NAME=VALUE…, with the configuration of the consumer.
- * Processors with the same SLOT have the same transactional ID and fence each other; LIFE distinguishes them.
+ * Executes the orders of a bank (see BankOrders) until its input ends: BankProcessor BOOTSTRAP BANK SLOT LIFE
+ * NAME=VALUE…, with the configuration of the consumer. Processors with the same SLOT have the same transactional ID and
+ * fence each other; LIFE distinguishes them.
  *
- * Each batch of orders is one attempt: a transaction with two entries per order and the offsets of the orders. An entry is "ATTEMPT SIZE ORDER ACCOUNT AMOUNT", where SIZE is
- * the number of entries of the attempt; the account determines its partition in "entries-BANK". Some attempts are aborted on purpose, and their orders are executed again.
+ * Each batch of orders is one attempt: a transaction with two entries per order and the offsets of the orders. An entry
+ * is "ATTEMPT SIZE ORDER ACCOUNT AMOUNT", where SIZE is the number of entries of the attempt; the account determines
+ * its partition in "entries-BANK". Some attempts are aborted on purpose, and their orders are executed again.
  *
- * Prints "STEP BANK ATTEMPT" before it starts the next step: "began", "sent" (entries and offsets), "committing", and "committed" or "aborted". Errors go to standard error. After an
- * error, it aborts the transaction or starts again with new clients, as described in KIP-1050. Exits with code 1 if an order has unexpected content.
+ * Prints "STEP BANK ATTEMPT" before it starts the next step: "began", "sent" (entries and offsets), "committing", and
+ * "committed" or "aborted". Errors go to standard error. After an error, it aborts the transaction or starts again with
+ * new clients, as described in KIP-1050. Exits with code 1 if an order has unexpected content.
  */
 public final class BankProcessor {
     private static final Duration POLL = Duration.ofMillis(100);
@@ -102,8 +105,8 @@ public final class BankProcessor {
     private void process(KafkaConsumer<String, String> consumer, KafkaProducer<String, String> producer) {
         ConsumerRecords<String, String> orders = consumer.poll(POLL);
         if (orders.isEmpty()) return;
-        // Must be read before the commit. After a stall, a KIP-848 consumer rejoins in the background. Its new epoch would let the processor commit orders that
-        // another one has taken over.
+        // Must be read before the commit. After a stall, a KIP-848 consumer rejoins in the background. Its new epoch
+        // would let the processor commit orders that another one has taken over.
         ConsumerGroupMetadata membership = consumer.groupMetadata();
         String attempt = name + "-" + attempts++;
         boolean isOrderly = attempts % ABORT != 0;

@@ -24,8 +24,9 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Consumes, transforms and produces records in transactions, on a cluster whose brokers may die: ClusterTransactions BOOTSTRAP SECONDS. There is one group per protocol.
- * Prints "ok PROTOCOL" if every record was processed exactly once and committed offsets never decreased.
+ * Consumes, transforms and produces records in transactions, on a cluster whose brokers may die: ClusterTransactions
+ * BOOTSTRAP SECONDS. There is one group per protocol. Prints "ok PROTOCOL" if every record was processed exactly once
+ * and committed offsets never decreased.
  */
 public final class ClusterTransactions {
     private static final int PARTITIONS = 6;

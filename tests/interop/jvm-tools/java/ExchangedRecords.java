@@ -17,8 +17,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /**
  * Writes records for other clients, and reads theirs: ExchangedRecords BOOTSTRAP TOPIC COUNT.
  *
- * Writes one record with each codec in a committed transaction, after another one in an aborted transaction, and prints "written". After a line of input, prints
- * the first COUNT committed records.
+ * Writes one record with each codec in a committed transaction, after another one in an aborted transaction, and prints
+ * "written". After a line of input, prints the first COUNT committed records.
  */
 public final class ExchangedRecords {
     private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);

@@ -11,10 +11,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /**
  * Produces the records for some groups and checks their committed offsets: GroupFeed BOOTSTRAP TOPIC PARTITIONS GROUP…
  *
- * Creates the topic and writes records with the text "PARTITION-OFFSET" until it reads a line. Reads the committed offsets of the groups until its input ends.
+ * Creates the topic and writes records with the text "PARTITION-OFFSET" until it reads a line. Reads the committed
+ * offsets of the groups until its input ends.
  *
- * Prints "ready"; "found GROUP - MS …" for each check, with its start in milliseconds since the epoch and PARTITION:OFFSET for each partition; and in the end
- * "wrote - - MS …" with the end offsets in the same form. Exits with code 1 if anything fails.
+ * Prints "ready"; "found GROUP - MS …" for each check, with its start in milliseconds since the epoch and
+ * PARTITION:OFFSET for each partition; and in the end "wrote - - MS …" with the end offsets in the same form. Exits
+ * with code 1 if anything fails.
  */
 public final class GroupFeed {
     private static final long WRITE_PAUSE_MS = 5;

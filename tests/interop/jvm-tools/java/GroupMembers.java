@@ -21,14 +21,18 @@ import org.apache.kafka.common.errors.UnreleasedInstanceIdException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * Runs members of consumer groups, each in its own thread: GroupMembers BOOTSTRAP TOPIC. Records must have the text "PARTITION-OFFSET".
+ * Runs members of consumer groups, each in its own thread: GroupMembers BOOTSTRAP TOPIC. Records must have the text
+ * "PARTITION-OFFSET".
  *
- * Reads commands: "join GROUP MEMBER NAME=VALUE…" with the configuration of the consumer; "stall MEMBER MS" stops polling for this time; "leave MEMBER" closes the
- * consumer. At the end of the input, all members leave and the program exits.
+ * Reads commands: "join GROUP MEMBER NAME=VALUE…" with the configuration of the consumer; "stall MEMBER MS" stops
+ * polling for this time; "leave MEMBER" closes the consumer. At the end of the input, all members leave and the program
+ * exits.
  *
- * Prints events as "EVENT GROUP MEMBER MS …", with the time in milliseconds since the epoch: "assigned", "revoked" (after the last use) and "lost" with partitions;
- * "generation" with the generation or member epoch; "delivered" with the partition, the first offset and the offset after the last one; "committed" with the partition and
- * the offset; "awoke" after a stall; "left"; "fenced" if another member has the same group.instance.id; and "failed" with an unexpected error.
+ * Prints events as "EVENT GROUP MEMBER MS …", with the time in milliseconds since the epoch: "assigned", "revoked"
+ * (after the last use) and "lost" with partitions; "generation" with the generation or member epoch; "delivered" with
+ * the partition, the first offset and the offset after the last one; "committed" with the partition and the offset;
+ * "awoke" after a stall; "left"; "fenced" if another member has the same group.instance.id; and "failed" with an
+ * unexpected error.
  */
 public final class GroupMembers {
     private static final Duration POLL = Duration.ofMillis(100);
@@ -122,7 +126,10 @@ public final class GroupMembers {
             tell("delivered", at.partition() + " " + records.get(0).offset() + " " + next);
         }
 
-        /** Commits the pending offsets of some partitions. A member that was fenced or must rejoin learns this with the next poll. */
+        /**
+         * Commits the pending offsets of some partitions. A member that was fenced or must rejoin learns this with the
+         * next poll.
+         */
         private void commit(Collection<TopicPartition> partitions) {
             Map<TopicPartition, Long> behind = new HashMap<>();
             for (TopicPartition at : partitions) {

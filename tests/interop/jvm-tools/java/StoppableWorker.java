@@ -6,8 +6,8 @@ import org.apache.kafka.connect.runtime.Connect;
 import org.apache.kafka.connect.runtime.distributed.DistributedHerder;
 
 /**
- * A distributed Kafka Connect worker that stops when its standard input ends. After SIGTERM, the shutdown hooks of Jetty and
- * Connect both stop the REST server; sometimes the worker then never exits.
+ * A distributed Kafka Connect worker that stops when its standard input ends. After SIGTERM, the shutdown hooks of
+ * Jetty and Connect both stop the REST server; sometimes the worker then never exits.
  */
 public final class StoppableWorker extends ConnectDistributed {
     private StoppableWorker(String... args) {

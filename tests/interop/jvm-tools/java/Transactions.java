@@ -18,8 +18,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Tests transactions with Kafka's Java clients: Transactions BOOTSTRAP PREFIX. Prints "ok STEP" for each step and exits at the first failure. The broker must abort
- * transactions about a second after their timeout.
+ * Tests transactions with Kafka's Java clients: Transactions BOOTSTRAP PREFIX. Prints "ok STEP" for each step and exits
+ * at the first failure. The broker must abort transactions about a second after their timeout.
  */
 public final class Transactions {
     private static String bootstrap;

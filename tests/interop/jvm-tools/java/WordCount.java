@@ -12,8 +12,9 @@ import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Produced;
 
 /**
- * A word count with Kafka Streams: WordCount BOOTSTRAP APPLICATION STATE-DIR [NAME=VALUE…]. Reads `lines` and writes a record to `counts` for each word. The last arguments
- * are the configuration of Kafka Streams and `pause.ms`, the processing time per line. Prints "state STATE" at each change of state. Closes cleanly on SIGTERM.
+ * A word count with Kafka Streams: WordCount BOOTSTRAP APPLICATION STATE-DIR [NAME=VALUE…]. Reads `lines` and writes a
+ * record to `counts` for each word. The last arguments are the configuration of Kafka Streams and `pause.ms`, the
+ * processing time per line. Prints "state STATE" at each change of state. Closes cleanly on SIGTERM.
  */
 public final class WordCount {
     public static void main(String[] args) throws Exception {

@@ -13,8 +13,9 @@ import org.apache.kafka.server.log.remote.storage.*;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 
 /**
- * Each argument is a directory with the files of a segment, and with the settings of the plugin for two stores. The plugin reads the segment from the
- * store that Skarab has written, copies it to the other store, and prints its custom metadata.
+ * Each argument is a directory with the files of a segment, and with the settings of the plugin for two stores. The
+ * plugin reads the segment from the store that Skarab has written, copies it to the other store, and prints its custom
+ * metadata.
  */
 public class PluginExchange {
     public static void main(String[] args) throws Exception {

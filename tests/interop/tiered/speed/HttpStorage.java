@@ -6,8 +6,8 @@ import java.net.URL;
 import java.util.Map;
 
 /**
- * Stands in for the S3 backend of Aiven's plugin, which is not on Maven Central. It makes the same requests, with parts of 25 MiB, but without the
- * SDK of AWS, signatures and checksums. So it costs the JVM less than the real backend does.
+ * Stands in for the S3 backend of Aiven's plugin, which is not on Maven Central. It makes the same requests, with parts
+ * of 25 MiB, but without the SDK of AWS, signatures and checksums. So it costs the JVM less than the real backend does.
  */
 public class HttpStorage implements StorageBackend {
     private static final int PART_SIZE = 25 << 20;

@@ -23,8 +23,8 @@ import org.apache.kafka.server.metrics.ClientMetricsConfigs;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
- * Prints Kafka's configuration definitions as JSON, with their types, defaults, validators, synonyms and update modes, but without their
- * documentation.
+ * Prints Kafka's configuration definitions as JSON, with their types, defaults, validators, synonyms and update modes,
+ * but without their documentation.
  */
 public final class DumpConfigs {
     public static void main(String[] args) throws Exception {

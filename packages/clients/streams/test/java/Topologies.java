@@ -19,8 +19,9 @@ import org.apache.kafka.streams.test.TestRecord;
 /**
  * The topologies of topologies.ts in Java's TopologyTestDriver.
  *
- * Input: `= NAME CACHE_BYTES`, then its records as `TOPIC KEY VALUE TIMESTAMP`, with - for null. Output: `= NAME`, the description as one line, and for each
- * written record `INPUT_INDEX TOPIC KEY VALUE TIMESTAMP HEADERS`, with bytes in hex.
+ * Input: `= NAME CACHE_BYTES`, then its records as `TOPIC KEY VALUE TIMESTAMP`, with - for null. Output: `= NAME`, the
+ * description as one line, and for each written record `INPUT_INDEX TOPIC KEY VALUE TIMESTAMP HEADERS`, with bytes in
+ * hex.
  */
 public class Topologies {
   static final Map<String, Consumer<StreamsBuilder>> ALL = new HashMap<>();

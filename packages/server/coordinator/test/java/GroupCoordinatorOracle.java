@@ -63,8 +63,9 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
 /**
- * Runs the JVM's group coordinator with one partition, one thread, a manual clock, an in-memory log and consecutive UUIDs. Reads commands from
- * standard input, one per line, and prints the effects of each, followed by a line with a single dot.
+ * Runs the JVM's group coordinator with one partition, one thread, a manual clock, an in-memory log and consecutive
+ * UUIDs. Reads commands from standard input, one per line, and prints the effects of each, followed by a line with a
+ * single dot.
  */
 public class GroupCoordinatorOracle {
     private static final TopicPartition PARTITION = new TopicPartition("__consumer_offsets", 0);

@@ -42,8 +42,9 @@ import org.apache.kafka.server.util.timer.TimerTask;
 import org.apache.kafka.server.util.timer.TimerTaskEntry;
 
 /**
- * Runs the JVM's share partition with a manual clock, and a persister whose writes complete on command. Reads commands from standard input,
- * one per line, and prints the effects of each and the resulting state, followed by a line with a single dot.
+ * Runs the JVM's share partition with a manual clock, and a persister whose writes complete on command. Reads commands
+ * from standard input, one per line, and prints the effects of each and the resulting state, followed by a line with a
+ * single dot.
  */
 public class SharePartitionOracle {
     private static final PrintStream OUT = new PrintStream(new java.io.FileOutputStream(java.io.FileDescriptor.out), false);
@@ -246,8 +247,9 @@ public class SharePartitionOracle {
     }
 
     /**
-     * Commands: new MAX_LOCKS MAX_DELIVERIES LOCK_MS START STATE_EPOCH FIRST-LAST/STATE/COUNT...; acquire MEMBER MODE BATCH_SIZE MAX FROM HEX
-     * PRODUCER@FIRST...; ack MEMBER TOKEN FIRST-LAST:TYPE,TYPE...; release MEMBER TOKEN; start OFFSET; time NOW_MS; written ID CODE.
+     * Commands: new MAX_LOCKS MAX_DELIVERIES LOCK_MS START STATE_EPOCH FIRST-LAST/STATE/COUNT...; acquire MEMBER MODE
+     * BATCH_SIZE MAX FROM HEX PRODUCER@FIRST...; ack MEMBER TOKEN FIRST-LAST:TYPE,TYPE...; release MEMBER TOKEN; start
+     * OFFSET; time NOW_MS; written ID CODE.
      */
     public static void main(String[] arguments) throws Exception {
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in));

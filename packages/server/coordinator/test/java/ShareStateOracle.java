@@ -29,8 +29,9 @@ import org.apache.kafka.server.share.SharePartitionKey;
 import org.apache.kafka.timeline.SnapshotRegistry;
 
 /**
- * Runs one shard of the JVM's share coordinator with a manual clock. Reads commands from standard input, one per line, and prints the records
- * and the response of each, followed by a line with a single dot. Topics whose ID begins with an A do not exist.
+ * Runs one shard of the JVM's share coordinator with a manual clock. Reads commands from standard input, one per line,
+ * and prints the records and the response of each, followed by a line with a single dot. Topics whose ID begins with an
+ * A do not exist.
  */
 public class ShareStateOracle {
     private static final PrintStream OUT = new PrintStream(new java.io.FileOutputStream(java.io.FileDescriptor.out), false);

@@ -13,7 +13,10 @@ import org.apache.kafka.connect.transforms.Transformation;
 import org.apache.kafka.connect.transforms.predicates.Predicate;
 import org.apache.kafka.common.record.TimestampType;
 
-/** Runs each case of the input, which is a line of JSON, and prints a line with its result. run-case.ts does the same with our plugins. */
+/**
+ * Runs each case of the input, which is a line of JSON, and prints a line with its result. run-case.ts does the same
+ * with our plugins.
+ */
 @SuppressWarnings({"unchecked", "rawtypes"})
 public class Plugins {
     static final ObjectMapper MAPPER = new ObjectMapper();

@@ -5,8 +5,8 @@ import java.util.*;
 import java.util.regex.Pattern;
 
 /**
- * Prints a line of JSON for each line of the input, which is a JSON array of a pattern, a replacement and texts. For each
- * text, it has whether all of it matches, the text with all matches replaced, and its parts between the matches.
+ * Prints a line of JSON for each line of the input, which is a JSON array of a pattern, a replacement and texts. For
+ * each text, it has whether all of it matches, the text with all matches replaced, and its parts between the matches.
  */
 public class JavaRegex {
     public static void main(String[] args) throws Exception {

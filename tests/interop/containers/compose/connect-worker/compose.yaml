@@ -1,4 +1,5 @@
-# A common form in public projects: the same image runs a worker of Connect, from Kafka's own file with a few changes. BusyBox's wget calls its API.
+# A common form in public projects: the same image runs a worker of Connect, from Kafka's own file with a few changes.
+# BusyBox's wget calls its API.
 services:
   kafka:
     image: apache/kafka:4.3.1

@@ -1,4 +1,5 @@
-# A common form in public projects: a second container of the image creates the topics with a mounted script, once the broker is healthy.
+# A common form in public projects: a second container of the image creates the topics with a mounted script, once the
+# broker is healthy.
 services:
   kafka:
     image: apache/kafka:4.3.1

@@ -1,4 +1,5 @@
-# After the example cluster/isolated/plaintext of Apache Kafka: three controllers, and three brokers that start without waiting for them.
+# After the example cluster/isolated/plaintext of Apache Kafka: three controllers, and three brokers that start without
+# waiting for them.
 x-controller: &controller
   CLUSTER_ID: 4L6g3nShT-eMCtK--X86sw
   KAFKA_PROCESS_ROLES: controller

@@ -1,4 +1,5 @@
-# After the example single-node/file-input of Apache Kafka: variables complete and override a mounted file. The health check needs bash.
+# After the example single-node/file-input of Apache Kafka: variables complete and override a mounted file. The health
+# check needs bash.
 services:
   broker:
     image: apache/kafka:4.3.1

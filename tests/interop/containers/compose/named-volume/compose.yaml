@@ -1,4 +1,5 @@
-# After the templates of hosting platforms: a named volume, root as the user, and a command that cleans the volume before the image's own runs.
+# After the templates of hosting platforms: a named volume, root as the user, and a command that cleans the volume
+# before the image's own runs.
 services:
   kafka:
     image: apache/kafka:4.3.1

@@ -1,4 +1,5 @@
-# SASL as the guide of Apache Kafka's image describes it: a JAAS file in the directory of secrets, named in KAFKA_OPTS. ACLs are on.
+# SASL as the guide of Apache Kafka's image describes it: a JAAS file in the directory of secrets, named in KAFKA_OPTS.
+# ACLs are on.
 services:
   kafka:
     image: apache/kafka:4.3.1

@@ -1,4 +1,5 @@
-# How public projects get a first SCRAM user, for which the image has no variable: an entry point that formats the volume itself.
+# How public projects get a first SCRAM user, for which the image has no variable: an entry point that formats the
+# volume itself.
 services:
   kafka:
     image: apache/kafka:4.3.1

@@ -6,7 +6,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Kafka's Java producer as a client for chaos runs: NumberWriter BOOTSTRAP TOPIC PARTITION COUNT. program-client.ts describes its behaviour and output.
+ * Kafka's Java producer as a client for chaos runs: NumberWriter BOOTSTRAP TOPIC PARTITION COUNT. program-client.ts
+ * describes its behaviour and output.
  *
  * <p>Uses Kafka's defaults, except for timeouts that are longer than any fault.
  */
