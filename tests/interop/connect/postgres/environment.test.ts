@@ -244,12 +244,14 @@ test('a value that is too long for a string matters only if it is captured', {
 }, async (t) => {
   const postgres = await startPostgres(t);
   if (postgres === undefined) return;
-  const sql = `${TABLES}; create table files (id int primary key, content bytea compression lz4); create table signals (id text primary key, type text, data text)`;
+  const sql = `${TABLES}; create table files (id int primary key, content bytea); create table signals (id text primary key, type text, data text)`;
   await using source = await TestSource.create(postgres, 'large', sql, { 'signal.data.collection': 'public.signals' });
   await (await source.start({ 'column.exclude.list': '.*content' })).take(1);
   await source.query(`insert into files values (5, convert_to(repeat(repeat('x', 1000), 270000), 'SQL_ASCII'))`);
   assert.deepEqual((await source.take(1)).map(brief), ['c 5']);
 
+  // Take the end of the transaction, so that the next task does not read the row again.
+  await source.run.next();
   await source.stop();
   await source.start();
   await source.query(
