@@ -68,6 +68,14 @@ test('the guarantees of the PostgreSQL sink', async (t) => {
     assert.deepEqual(await idsOf('shop_once'), [0, 1, 2]);
   });
 
+  await t.test('forgets its position if the table was dropped, even if a new one has its name', async () => {
+    await using first = await start('again');
+    await first.put([eventsOf('again', {})('c', 1, {})]);
+    await postgres.query('drop table shop_again; create table shop_again (id int primary key)');
+    await using second = await start('again');
+    assert.deepEqual(await second.assign([{ topic: 'shop.again', partition: 0 }]), []);
+  });
+
   await t.test(
     'is at least once with a warning if it may not create its table, unless exactly.once=required',
     async () => {

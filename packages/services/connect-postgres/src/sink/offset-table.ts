@@ -19,7 +19,7 @@ import { OFFSETS_TABLE } from '../core/extensions.ts';
 import { assertCount } from './core/assertion.ts';
 import type { StoredPosition } from './core/positions.ts';
 
-export const CREATE_OFFSETS_TABLE = `create table if not exists ${OFFSETS_TABLE} (connector text, cluster_id text, topic text, partition int, topic_id text, leader_epoch int, next_offset bigint, source_lsn bigint, last_table text, primary key (connector, cluster_id, topic, partition))`;
+export const CREATE_OFFSETS_TABLE = `create table if not exists ${OFFSETS_TABLE} (connector text, cluster_id text, topic text, partition int, topic_id text, leader_epoch int, next_offset bigint, source_lsn bigint, last_table regclass, primary key (connector, cluster_id, topic, partition))`;
 /** The message of the assertion that fails in a fenced transaction. */
 export const FENCED = 'The stored position has changed';
 
@@ -59,7 +59,7 @@ export class OffsetTable {
     const rows = this.#rowsOf(partitions);
     await this.#connection.query(
       `select pg_terminate_backend(pid) from pg_stat_activity, ${OFFSETS_TABLE} o where ${rows} and backend_xid = o.xmax and usename = session_user;
-      update ${OFFSETS_TABLE} set next_offset = null, last_table = null where ${rows} and last_table is not null and to_regclass(last_table) is null`,
+      update ${OFFSETS_TABLE} set next_offset = null, last_table = null where ${rows} and last_table is not null and not exists (select from pg_class where oid = last_table)`,
     );
   }
 
@@ -86,7 +86,7 @@ export class OffsetTable {
         ? 'next_offset is null'
         : `next_offset = ${from.offset} and topic_id is not distinct from ${literal(from.topicId)} and leader_epoch is not distinct from ${literal(from.leaderEpoch)}`;
     return `with moved as (update ${OFFSETS_TABLE} set next_offset = ${to.offset}, topic_id = ${literal(to.topicId)},
-      leader_epoch = ${literal(to.leaderEpoch)}, source_lsn = ${literal(to.sourceLsn)}, last_table = coalesce(${literal(table)}, last_table)
+      leader_epoch = ${literal(to.leaderEpoch)}, source_lsn = ${literal(to.sourceLsn)}, last_table = coalesce(to_regclass(${literal(table)}), last_table)
       where ${this.#rowsOf([to])} and ${isUnchanged} returning 1) ${assertCount('moved', 1, FENCED)}`;
   }
 
