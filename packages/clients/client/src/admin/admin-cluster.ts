@@ -4,6 +4,7 @@
  *
  * Source: org.apache.kafka.clients.admin.KafkaAdminClient.
  */
+import { withDeadline } from '@skarab/base';
 import { Attempts, type ClusterClient, hasErrorCode } from '@skarab/connections';
 import {
   type AnyApi,
@@ -170,6 +171,12 @@ export class AdminCluster {
         throw error;
       }
     }, this.remainingMs);
+  }
+
+  /** Waits for `work`, but no longer than until the call's deadline, if there is one. */
+  untilDeadline(work: Promise<unknown>): Promise<unknown> {
+    if (this.#endMs === undefined) return work;
+    return withDeadline(this.cluster.settings.clock, this.remainingMs, work, () => {});
   }
 
   close(): void {

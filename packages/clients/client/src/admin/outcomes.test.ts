@@ -8,8 +8,9 @@ const moved = new ApiError(ErrorCode.NOT_COORDINATOR);
 const refused = new ApiError(ErrorCode.GROUP_AUTHORIZATION_FAILED);
 
 /** Repeats up to `attempts` times. */
-function cluster(attempts: number): { repeat(attempt: () => Promise<void>): Promise<void> } {
+function cluster(attempts: number): Parameters<typeof outcomesOf>[0] {
   return {
+    untilDeadline: (work) => work,
     async repeat(attempt) {
       for (let i = 1; ; i++) {
         try {
@@ -61,4 +62,12 @@ test('keeps what is known when the time is over', async () => {
   assert.equal(outcomes.get('xyz'), moved);
   const missing = outcomes.get('bb');
   assert.ok(missing instanceof KafkaError && missing.code === 'BAD_RESPONSE');
+});
+
+test("keeps the other outcomes if one node's request outlasts the call", async () => {
+  const given = requests({ a: ['A'] }, []);
+  const send: typeof given.send = (nodeId, items) => (nodeId === 1 ? given.send(nodeId, items) : new Promise(() => {}));
+  const expiring = { ...cluster(1), untilDeadline: () => new Promise((resolve) => setImmediate(resolve)) };
+  const outcomes = await outcomesOf(expiring, ['a', 'bb'], { ...given, send });
+  assert.deepEqual([outcomes.get('a'), (outcomes.get('bb') as KafkaError).code], ['A', 'TIMEOUT']);
 });

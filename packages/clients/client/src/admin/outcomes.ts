@@ -6,6 +6,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { ConfigError, getOrInsert, KafkaError, TransportError } from '@skarab/base';
+import type { AdminCluster } from './admin-cluster.ts';
 
 /** The result or the error of each item, keyed by the item's name. */
 export type Outcomes<Result> = Map<string, Result | KafkaError>;
@@ -40,7 +41,7 @@ interface Entry<Item, Result> {
  * out. If an item fails, the error becomes the item's outcome, and the promise still resolves.
  */
 export async function outcomesOf<Item, Result>(
-  cluster: { repeat(attempt: () => Promise<void>): Promise<void> },
+  cluster: Pick<AdminCluster, 'repeat' | 'untilDeadline'>,
   given: readonly Item[],
   requests: ItemRequests<Item, Result>,
 ): Promise<Outcomes<Result>> {
@@ -75,8 +76,11 @@ export async function outcomesOf<Item, Result>(
     if (unsettled !== undefined) throw unsettled.outcome;
   };
 
-  await cluster.repeat(attempt).catch(toKafkaError);
-  return new Map(entries.map(({ name, outcome }) => [name, outcome!]));
+  // One item's request or backoff may outlast the call. The outcomes of the other items must not be lost with it.
+  const attempts = cluster.repeat(attempt).catch(toKafkaError);
+  await cluster.untilDeadline(attempts);
+  if (entries.every(isPending)) await attempts;
+  return new Map(entries.map(({ name, outcome }) => [name, outcome === undefined ? timedOut() : outcome]));
 }
 
 /**
@@ -100,6 +104,8 @@ export function toKafkaError(error: unknown): KafkaError {
   if (error instanceof KafkaError) return error;
   throw error;
 }
+
+const timedOut = (): TransportError => new TransportError('TIMEOUT', 'no response in time', { retriable: true });
 
 function missing(name: string): TransportError {
   return new TransportError('BAD_RESPONSE', `the response did not contain a result for ${name}`);
