@@ -24,6 +24,8 @@ export interface FetchedBatches extends TopicPartition {
    * batches that follow them.
    */
   readonly nextOffset: number;
+  /** The leader epoch of the record or marker before `nextOffset`, or -1. */
+  readonly nextEpoch: number;
   /** The high watermark, or the last stable offset with read_committed. */
   readonly endOffset: number;
   /**
@@ -64,36 +66,52 @@ export class BatchReader implements AsyncDisposable {
   readonly #discontinuities: Discontinuity[] = [];
   #error: ClientError | undefined;
   #changed = Promise.withResolvers<void>();
+  #isWoken = false;
   #closing: Promise<void> | undefined;
 
   /**
-   * Only the connection and fetch options apply.
+   * Only the connection and fetch options apply. With `onFailed`, a partition that cannot be read does not stop the
+   * others. It is fetched again after a `seek`.
    *
    * @throws ConfigError
    */
-  constructor(cluster: Cluster, options: ConsumerOptions<never, never> = {}) {
+  constructor(
+    cluster: Cluster,
+    options: ConsumerOptions<never, never> = {},
+    onFailed?: (partition: TopicPartition, error: ClientError) => void,
+  ) {
     this.#given = cluster.withDefaults(options);
     this.#reader = new PartitionReader(cluster, options, {
       onError: (partition, error) => {
         partition.hasFailed = true;
-        this.#error ??= error;
+        if (onFailed === undefined) this.#error ??= error;
+        else onFailed(partition, error);
       },
       onOutOfRange: (partition) => this.#halt(partition, { kind: 'outOfRange' }),
       onRecreated: (partition) => this.#halt(partition, { kind: 'recreated' }),
       onTruncated: (partition, to) => this.#halt(partition, { kind: 'truncated', truncatedTo: to.offset }),
-      onStepped: () => {
-        this.#changed.resolve();
-        this.#changed = Promise.withResolvers();
-      },
+      onStepped: () => this.#signalChange(),
     });
   }
 
   /**
    * Starts reading a partition at an offset. If you pass the ID that the topic had when the offset was obtained, the
-   * reader notices when the topic has been recreated.
+   * reader notices when the topic has been recreated. With the leader epoch of the record before the offset, it notices
+   * a truncation (KIP-320).
    */
-  seek(partition: TopicPartition, offset: number, topicId?: Uuid): void {
-    this.#reader.seek(partition, offset, topicId);
+  seek(partition: TopicPartition, offset: number, topicId?: Uuid, leaderEpoch?: number): void {
+    this.#reader.seek(partition, offset, topicId, leaderEpoch).hasFailed = false;
+  }
+
+  /** Discards the buffered batches of a partition, and stops fetching it until the next `seek`. */
+  stop(partition: TopicPartition): void {
+    this.#reader.assignment.get(partition)?.restart(EARLIEST);
+  }
+
+  /** Makes the pending or next call of `ready` resolve with true, even if there is no result. */
+  wake(): void {
+    this.#isWoken = true;
+    this.#signalChange();
   }
 
   /**
@@ -125,7 +143,9 @@ export class BatchReader implements AsyncDisposable {
   async ready(): Promise<boolean> {
     while (this.#closing === undefined) {
       if (this.#error !== undefined) throw this.#error;
-      if (this.#discontinuities.length > 0) return true;
+      const isDue = this.#isWoken || this.#discontinuities.length > 0;
+      this.#isWoken = false;
+      if (isDue) return true;
       for (const { hasRecords } of this.#reader.assignment) if (hasRecords) return true;
       await this.#changed.promise;
     }
@@ -139,7 +159,12 @@ export class BatchReader implements AsyncDisposable {
       while (assigned.hasRecords) {
         const { topic, partition, topicId, endOffset, position } = assigned;
         const response = assigned.takeResponse()!;
-        const offsets = { offset: position!.offset, nextOffset: response.end.offset, endOffset };
+        const offsets = {
+          offset: position!.offset,
+          nextOffset: response.end.offset,
+          nextEpoch: response.end.epoch,
+          endOffset,
+        };
         results.push({ kind: 'batches', topic, partition, topicId: topicId!, ...offsets, batches: response.batches() });
       }
     this.#reader.schedule();
@@ -155,6 +180,11 @@ export class BatchReader implements AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  #signalChange(): void {
+    this.#changed.resolve();
+    this.#changed = Promise.withResolvers();
   }
 
   #halt(assigned: AssignedPartition, cause: Pick<Discontinuity, 'kind' | 'truncatedTo'>): void {

@@ -52,14 +52,15 @@ export class PartitionReader {
 
   /**
    * Starts reading a partition at an offset. If you pass the ID that the topic had when the offset was obtained, the
-   * reader notices when the topic has been recreated.
+   * reader notices when the topic has been recreated. With the leader epoch of the record before the offset, it notices
+   * a truncation.
    */
-  seek({ topic, partition }: TopicPartition, offset: number, topicId?: Uuid): AssignedPartition {
+  seek({ topic, partition }: TopicPartition, offset: number, topicId?: Uuid, leaderEpoch = -1): AssignedPartition {
     const context = { topic, isKey: false };
     const source = { topic, partition, key: bytes, value: bytes, keyContext: context, valueContext: context };
     const assigned = this.assignment.get(source) ?? new AssignedPartition(source);
     this.assignment.add(assigned);
-    assigned.seek({ offset, epoch: -1 });
+    assigned.seek({ offset, epoch: leaderEpoch });
     assigned.topicId = topicId;
     this.context.cluster.useTopic(topic);
     if (this.#closing === undefined) this.#keepAlive.start();
