@@ -26,6 +26,7 @@ export {
   type SourceOffsetChange,
   type SourceTask,
   type SourceTaskContext,
+  type SourceTransaction,
   type TransactionEnd,
 } from './contract/source.ts';
 export {

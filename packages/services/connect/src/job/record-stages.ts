@@ -62,7 +62,7 @@ export class RecordStages {
    *
    * @throws ConfigError
    */
-  constructor(scope: JobScope) {
+  constructor(scope: JobScope, headerConverter?: string) {
     const { config, worker } = scope.spec;
     const converterFor = (role: 'key' | 'value') => {
       const { plugin, context, className } = load<ConverterPlugin>(scope, converterUse(role, config, worker));
@@ -72,7 +72,8 @@ export class RecordStages {
     };
     this.#key = { name: 'KEY_CONVERTER', ...converterFor('key') };
     this.#value = { name: 'VALUE_CONVERTER', ...converterFor('value') };
-    const { plugin, context, className } = load<ConverterPlugin>(scope, converterUse('header', config, worker));
+    const withDefault = headerConverter === undefined ? config : { 'header.converter': headerConverter, ...config };
+    const { plugin, context, className } = load<ConverterPlugin>(scope, converterUse('header', withDefault, worker));
     this.#header = { name: 'HEADER_CONVERTER', className, converter: plugin.createForHeaders!(context) };
     this.#transforms = aliasesIn('transforms', config).map((alias) => createTransform(scope, alias));
     this.current = this.#key;

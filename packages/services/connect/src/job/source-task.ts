@@ -2,6 +2,7 @@
 import { TimeSlice, withDeadline } from '@skarab/base';
 import type { Admin, NewTopic } from '@skarab/client';
 import {
+  RetriableError,
   readSettings,
   type SourceConnector,
   type SourceItem,
@@ -19,6 +20,7 @@ import { DeliveryWatch } from './delivery-watch.ts';
 import type { JobScope } from './job-scope.ts';
 import { RecordErrors } from './record-errors.ts';
 import { type EncodedRecord, type Eventually, RecordStages } from './record-stages.ts';
+import { Rejection } from './rejection.ts';
 import { AtLeastOnceWriter, isBatch, type SourceWriter } from './source-writer.ts';
 import { STALL_MS } from './stalls.ts';
 import { TransactionalWriter } from './transactional-writer.ts';
@@ -37,7 +39,7 @@ const CLOCK_MASK = 63;
 
 export async function runSourceTask(scope: JobScope, plugin: SourceConnector): Promise<void> {
   const { job, worker } = scope.spec;
-  const stages = new RecordStages(scope);
+  const stages = new RecordStages(scope, plugin.headerConverter);
   const errors = new RecordErrors<SourceRecord>(scope, {
     describe: ({ topic, key, value }) => ({ topic, key, value }),
     identify: ({ topic }) => `a record for ${topic}`,
@@ -59,12 +61,14 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
       acceptsBatches: stages.keepsBytes && !errors.isTolerant,
       storedOffsets: async (partitions) => lookUp(job.connector, await scope.link.readOffsets(), partitions),
       requestCommit: timer.request,
+      restart: (reason) => void (scope.signal.aborted || scope.fail(new RetriableError(reason))),
     }),
   );
   scope.defer(() => task.close?.());
 
   const deliveries = new DeliveryWatch(scope, task);
-  const dependencies = { scope, task, producer, errors, deliveries };
+  const rejection = new Rejection(scope, task, producer);
+  const dependencies = { scope, task, producer, errors, deliveries, rejection };
   const writer =
     transactions === undefined
       ? new AtLeastOnceWriter(dependencies)
@@ -77,6 +81,7 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
   const watch = scope.stalls.watch('commit', () => 'The offsets cannot be stored. Check that Kafka is available.');
   await timer.run(transactions?.intervalMs ?? worker.settings.commitIntervalMs, () => watch(() => writer.commit()));
   await writer.finish().catch(scope.fail);
+  await rejection.store().catch(scope.fail);
   await withDeadline(scope.clock, worker.settings.stopTimeoutMs / 4, pumping, () => {});
 }
 

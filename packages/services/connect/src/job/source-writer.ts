@@ -6,13 +6,14 @@ import { type KafkaError, withDeadline } from '@skarab/base';
 import type { Producer } from '@skarab/client';
 import { writeBatch } from '@skarab/client/batches';
 import type { PartitionOffset, SourceBatch, SourcePosition, SourceRecord, SourceTask } from '@skarab/connector';
-import { codeOf, isRetriable, messageOf } from '../core/connect-error.ts';
+import { isRetriable, messageOf } from '../core/connect-error.ts';
 import { SourceProgress, type SubmittedRecord } from '../core/source-progress.ts';
 import { offsetRecord } from '../core/stored-offsets.ts';
 import { type DeliveryWatch, type InFlight, settle } from './delivery-watch.ts';
 import type { JobScope } from './job-scope.ts';
 import type { RecordErrors } from './record-errors.ts';
 import type { EncodedRecord, Stage } from './record-stages.ts';
+import { isRecordError, type Rejection } from './rejection.ts';
 
 /**
  * Writes a source task's records and offsets to Kafka. There is one implementation for at-least-once and one for
@@ -43,6 +44,7 @@ export interface WriterDependencies {
   readonly producer: Producer;
   readonly errors: RecordErrors<SourceRecord>;
   readonly deliveries: DeliveryWatch;
+  readonly rejection: Rejection;
 }
 
 /** The producer callback for one record. It reports the record's offset or error to `onOutcome`. */
@@ -104,12 +106,6 @@ type OnOutcome = (delivery: Delivery, metadata: PartitionOffset | undefined, err
  */
 const MAX_IN_FLIGHT = 16_384;
 const PRODUCE: Stage = { name: 'KAFKA_PRODUCE', className: 'org.apache.kafka.clients.producer.KafkaProducer' };
-/**
- * The produce errors that are caused by the record itself. Only these errors can be tolerated. Tolerating other errors
- * would skip every record.
- */
-const RECORD_ERRORS =
-  /^(MESSAGE_TOO_LARGE|RECORD_LIST_TOO_LARGE|INVALID_(RECORD|TIMESTAMP|TOPIC_EXCEPTION)|CORRUPT_MESSAGE)$/;
 
 export class AtLeastOnceWriter implements SourceWriter {
   readonly #dependencies: WriterDependencies;
@@ -192,18 +188,19 @@ export class AtLeastOnceWriter implements SourceWriter {
    * partition up to the first record still in flight.
    */
   #settle({ record, submitted }: Delivery, metadata: PartitionOffset | undefined, error: unknown): void {
-    const { scope, task, errors } = this.#dependencies;
+    const { scope, task, errors, rejection } = this.#dependencies;
     if (this.#isFinished) return;
     if (--this.#inFlight === MAX_IN_FLIGHT / 2) this.#onRoom?.();
     try {
       if (metadata === undefined) {
-        if (!RECORD_ERRORS.test(codeOf(error) ?? '')) throw error;
+        if (!isRecordError(error)) throw error;
         errors.handleFailure(record, PRODUCE, error);
       }
       if (submitted !== undefined) this.#progress.done(submitted);
       task.onWritten?.(record, metadata);
     } catch (failure) {
-      scope.fail(failure);
+      if (metadata !== undefined) scope.fail(failure);
+      else if (!scope.signal.aborted) rejection.fail(record, error, failure);
     }
   }
 
@@ -222,6 +219,7 @@ export class AtLeastOnceWriter implements SourceWriter {
       );
     const positions = this.#progress.ready();
     if (positions.length === 0) return;
+    await task.beforeCommit?.(undefined);
     try {
       await scope.link.writeOffsets(positions.map((position) => offsetRecord(scope.spec.job.connector, position)));
     } catch (error) {

@@ -22,6 +22,7 @@ import { type PartitionOffset, PermanentError, type SourcePosition, type SourceR
 import { SourceProgress } from '../core/source-progress.ts';
 import { offsetRecord } from '../core/stored-offsets.ts';
 import type { EncodedRecord } from './record-stages.ts';
+import { isRecordError } from './rejection.ts';
 import { Delivery, isBatch, produce, type SourceWriter, type WriterDependencies } from './source-writer.ts';
 
 export interface TransactionDependencies extends WriterDependencies {
@@ -72,7 +73,12 @@ export class TransactionalWriter implements SourceWriter {
       );
     this.skip(record);
     if (task.onWritten === undefined && !isBatch(record)) return producer.write(encoded);
-    return produce(this.#dependencies, encoded, new Delivery(record, undefined, this.#onOutcome));
+    try {
+      return produce(this.#dependencies, encoded, new Delivery(record, undefined, this.#onOutcome));
+    } catch (error) {
+      if (isRecordError(error)) this.#dependencies.rejection.fail(record, error);
+      throw error;
+    }
   }
 
   skip({ sourcePartition, sourceOffset }: Partial<SourcePosition>, dropped?: SourceRecord): void {
@@ -108,8 +114,11 @@ export class TransactionalWriter implements SourceWriter {
     }
   }
 
-  readonly #onOutcome = ({ record }: Delivery, metadata: PartitionOffset | undefined): void =>
-    void this.#outcomes.push([record, metadata]);
+  readonly #onOutcome = ({ record }: Delivery, metadata: PartitionOffset | undefined, error: unknown): void => {
+    const { scope, rejection } = this.#dependencies;
+    this.#outcomes.push([record, metadata]);
+    if (isRecordError(error) && !scope.signal.aborted) rejection.fail(record, error);
+  };
 
   #runAtomically(work: () => Promise<void>): Promise<void> {
     return this.#exclusive.run(async () => {
@@ -126,6 +135,10 @@ export class TransactionalWriter implements SourceWriter {
     const positions = isCommit ? this.#progress.ready() : [];
     const records = positions.map((position) => offsetRecord(scope.spec.job.connector, position));
     for (const [key, value] of records) if (!producer.write({ topic, key, value })) await producer.drained();
+    if (isCommit && task.beforeCommit !== undefined) {
+      await producer.flush();
+      await task.beforeCommit({ written: this.#outcomes, write: (record) => void producer.write(record) });
+    }
     await (isCommit ? this.#transaction.commit() : this.#transaction.abort());
     const outcomes = this.#outcomes;
     [this.#progress, this.#outcomes, this.#isEmpty] = [new SourceProgress(), [], true];

@@ -46,6 +46,21 @@ export interface SourceTaskContext<Table extends PluginSettings> extends Connect
   storedOffsets(partitions: readonly SourceKey[]): Promise<(SourceKey | undefined)[]>;
   /** Asks the worker to store the offsets soon, instead of after `offset.flush.interval.ms`. */
   requestCommit(): void;
+  /** Ends the task as a retriable error does: the worker stores its offsets, and starts it again after a backoff. */
+  restart(reason: string): void;
+}
+
+/** A Kafka transaction whose records have all been acknowledged, and which is about to commit. */
+export interface SourceTransaction {
+  /** Each record with its topic, partition and offset, or with undefined if it was dropped. */
+  readonly written: readonly (readonly [SourceRecord, PartitionOffset | undefined])[];
+  /** Adds a record to the transaction. It passes no transform and no converter. */
+  write(record: {
+    readonly topic: string;
+    readonly partition: number;
+    readonly key: Uint8Array;
+    readonly value: Uint8Array;
+  }): void;
 }
 
 /** A running source task. */
@@ -61,6 +76,16 @@ export interface SourceTask {
    * undefined if a transform or `errors.tolerance` dropped the record.
    */
   onWritten?(record: SourceRecord, metadata: PartitionOffset | undefined): void;
+  /**
+   * Called when Kafka rejects a record for its own sake, such as for its size, and `errors.tolerance` does not skip it.
+   * The worker stores the returned position, and restarts the task. Without this method, the task fails.
+   */
+  onRejected?(record: SourceRecord, error: Error): SourcePosition;
+  /**
+   * Called before source offsets are stored, so that the task can store state that belongs to them. With exactly-once,
+   * it gets the transaction; that costs a round trip to Kafka, and needs `onWritten`.
+   */
+  beforeCommit?(transaction: SourceTransaction | undefined): void | Promise<void>;
   /**
    * Called after source offsets are stored, with the latest offset of each source partition that advanced. Only now may
    * the task acknowledge them to the external system.
@@ -87,6 +112,8 @@ export interface SourceOffsetChange {
 export interface SourceConnector<Table extends PluginSettings = PluginSettings> extends Connector<Table> {
   /** Identifies the kind of plugin. */
   readonly kind: 'source';
+  /** The header converter for connectors that name none. Default: the worker's. */
+  readonly headerConverter?: string;
   /**
    * Whether the connector supports exactly-once: a task that resumes from a stored offset yields exactly the records
    * after it. Without this method, support is unknown.

@@ -1,5 +1,7 @@
 /** Runs a source task without a worker and without Kafka. */
+
 import { StateError } from '@skarab/base';
+import { RetriableError } from '../contract/errors.ts';
 import type { SourceConnector, SourceItem, SourceTask } from '../contract/source.ts';
 import { stringifyJson } from '../data/json.ts';
 import type { SourcePosition, SourceRecord } from '../data/record.ts';
@@ -67,6 +69,7 @@ export class SourceRun implements AsyncDisposable {
       acceptsBatches: options.acceptsBatches ?? false,
       storedOffsets: async (partitions) => partitions.map((key) => run.#stored.get(stringifyJson(key))?.sourceOffset),
       requestCommit: () => {},
+      restart: (reason) => run.#stop.abort(new RetriableError(reason)),
     });
     run.#batches = run.#task.batches()[Symbol.asyncIterator]();
     return run;
@@ -115,7 +118,9 @@ export class SourceRun implements AsyncDisposable {
     const taken = this.#taken;
     this.#taken = new Map();
     for (const [key, position] of taken) this.#stored.set(key, position);
-    if (taken.size > 0) await this.#task.onCommitted?.([...taken.values()]);
+    if (taken.size === 0) return;
+    await this.#task.beforeCommit?.(undefined);
+    await this.#task.onCommitted?.([...taken.values()]);
   }
 
   /** Stops the task without storing any more offsets. */
