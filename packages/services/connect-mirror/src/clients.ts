@@ -1,11 +1,23 @@
 /** Kafka client helpers that the three connectors and their tasks share. */
-import { KafkaError, sleep } from '@skarab/base';
-import { type Admin, AdminError, type Kafka, type NewTopic } from '@skarab/client';
+import { KafkaError, sleep, type Uuid } from '@skarab/base';
+import {
+  type Admin,
+  AdminError,
+  type CallLimits,
+  type Kafka,
+  type NewTopic,
+  type TopicPartition,
+} from '@skarab/client';
 import type { ConnectorContext } from '@skarab/connector';
+import { nameOf } from './core/checkpoint-plan.ts';
 import { type ClientKind, clientProperties, type Side } from './core/client-properties.ts';
 import type { CommonTable } from './core/settings.ts';
 
-export type MirrorContext = ConnectorContext<CommonTable>;
+/** What the helpers need of a connector's context. The replicator's commands provide the same. */
+export type MirrorContext<Table extends CommonTable = CommonTable> = Pick<
+  ConnectorContext<Table>,
+  'properties' | 'settings' | 'kafka' | 'clock' | 'signal' | 'logger'
+>;
 
 /** The delay before periodic work is retried after a failure, unless its normal interval is shorter. */
 export const RETRY_MS = 10_000;
@@ -52,6 +64,45 @@ export async function collectResults<Result>(
     for (const failure of error.failures.values()) onError(failure);
     return error.results as Result[];
   }
+}
+
+/**
+ * Returns the IDs of those of the topics that exist.
+ *
+ * @throws the errors of Kafka.
+ */
+export async function fetchTopicIds(
+  admin: Admin,
+  topics: Iterable<string>,
+  limits: CallLimits,
+): Promise<Map<string, Uuid>> {
+  const wanted = new Set(topics);
+  const listed = await admin.listTopics(limits);
+  return new Map(listed.filter(({ name }) => wanted.has(name)).map(({ name, topicId }) => [name, topicId]));
+}
+
+/**
+ * Looks up an offset of each partition, and returns them by `topic-partition`. A partition whose lookup fails, such as
+ * one without a leader, is left out, so that it does not stop the others.
+ */
+export async function fetchOffsets(
+  admin: Admin,
+  at: 'earliest' | 'latest',
+  partitions: readonly TopicPartition[],
+  options: Parameters<Admin['listOffsets']>[1],
+): Promise<Map<string, number>> {
+  const queries = new Map(
+    partitions.map(({ topic, partition }) => [nameOf({ topic, partition }), { topic, partition, at }]),
+  );
+  if (queries.size === 0) return new Map();
+  const found = await collectResults(admin.listOffsets([...queries.values()], options), () => {}).catch(
+    (error: unknown) => {
+      // The call fails as a whole if no partition has a result in time.
+      if (error instanceof KafkaError && error.retriable) return [];
+      throw error;
+    },
+  );
+  return new Map(found.map((one) => [nameOf(one), one.offset]));
 }
 
 /**

@@ -30,6 +30,8 @@ function checkClusters(context: MirrorContext, sides: readonly Side[]): Problem[
   });
 }
 
+/** A worker's default converter would turn the bytes of headers into base64. */
+const BYTE_ARRAYS = 'org.apache.kafka.connect.converters.ByteArrayConverter';
 const SECURITY = /^(ssl|sasl|security)\./;
 
 const source = defineSource({
@@ -52,6 +54,7 @@ const source = defineSource({
     }
     return problems;
   },
+  headerConverter: BYTE_ARRAYS,
   isExactlyOnce: () => true,
   alterOffsets: (_, changes) => checkOffsets(changes, ['cluster', 'topic', 'partition'], false),
   async *tasks(context, maxTasks) {
@@ -64,6 +67,7 @@ const source = defineSource({
 const checkpoint = defineSource({
   ...namesOf('Checkpoint'),
   settings: checkpointSettings,
+  headerConverter: BYTE_ARRAYS,
   validate(context) {
     const { settings } = context;
     if (!settings.enabled || !settings['emit.checkpoints.enabled']) return [];

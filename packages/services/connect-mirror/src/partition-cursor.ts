@@ -48,6 +48,12 @@ export class PartitionCursor implements AsyncDisposable {
     return offset!;
   }
 
+  /** Makes `readTo` begin at this offset instead of the start of the log. */
+  seek(offset: number): void {
+    this.#offset = offset;
+    this.#reader.seek(this.#partition, offset);
+  }
+
   /**
    * Yields the records from the current position up to `end`, and possibly a few beyond it. If the position has become
    * invalid, the cursor restarts at the beginning of the log.
@@ -87,7 +93,6 @@ export class PartitionCursor implements AsyncDisposable {
 
   async #rewind(): Promise<void> {
     this.#offset = undefined;
-    this.#offset = await this.offsetAt('earliest');
-    this.#reader.seek(this.#partition, this.#offset);
+    this.seek(await this.offsetAt('earliest'));
   }
 }

@@ -3,8 +3,9 @@
  * change.
  */
 import { sleep } from '@skarab/base';
-import type { Properties } from '@skarab/connector';
-import { type MirrorContext, RETRY_MS, warn } from './clients.ts';
+import type { ConnectorContext, Properties } from '@skarab/connector';
+import { RETRY_MS, warn } from './clients.ts';
+import type { CommonTable } from './core/settings.ts';
 
 export interface TaskDistribution {
   /** The task property that lists the assigned names, such as `task.assigned.partitions`. */
@@ -20,16 +21,19 @@ export interface TaskDistribution {
 }
 
 export async function* generateTaskConfigs(
-  context: MirrorContext,
+  context: ConnectorContext<CommonTable>,
   work: TaskDistribution,
 ): AsyncGenerator<Properties[]> {
   const { clock, signal, properties } = context;
   let published: string | undefined;
 
   while (!signal.aborted) {
-    const found = await work
-      .find()
-      .catch((error: unknown) => warn(context, 'cannot refresh the partitions or groups of the tasks', error));
+    let problem: string | undefined;
+    const found = await work.find().catch((error: Error) => {
+      problem = `New topics, partitions and groups are not found: ${error.message}`;
+      warn(context, 'cannot refresh the partitions or groups of the tasks', error);
+    });
+    if (!signal.aborted) context.reportStall('refresh', problem);
     const names = found?.names.toSorted();
 
     if (names !== undefined && names.join() !== published) {

@@ -1,6 +1,8 @@
 /** Resolves the config provider placeholders in `mm2.properties`, for the whole file or for each flow. */
+import type { Clock, Logger, Random } from '@skarab/base';
 import { type ConfigProviderFactory, kafkaProviders, withResolvedVariables } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
+import type { ServiceEnvironment } from '@skarab/service';
 import { type Flow, parseFlows, withFlowProviders } from './core/flows.ts';
 
 export interface FileOptions {
@@ -12,7 +14,21 @@ export interface FileOptions {
    * Creates the config providers that resolve placeholders. Default: Kafka's file, directory and environment providers.
    */
   readonly providers?: ConfigProviderFactory | undefined;
+  /** Options for all Kafka clients, such as the simulator's dialer. Default: `clock` and `random`. */
+  readonly clients?: ServiceEnvironment['clients'] | undefined;
+  /** Receives the log messages. Default: no logs. */
+  readonly logger?: Logger | undefined;
+  /** The source of time and timers. Default: the system's clock. */
+  readonly clock?: Clock | undefined;
+  /** The source of randomness. Default: the system's. */
+  readonly random?: Random | undefined;
 }
+
+export const clientsOf = ({ clients, clock, random }: FileOptions): ServiceEnvironment['clients'] => ({
+  clock,
+  random,
+  ...clients,
+});
 
 export const providersOf = ({ providers }: FileOptions): ConfigProviderFactory =>
   providers ?? kafkaProviders(process.env);

@@ -1,15 +1,6 @@
 /** Runs one Kafka Connect worker for each replication flow in an `mm2.properties` file. */
 import { hostname } from 'node:os';
-import {
-  type Clock,
-  type Logger,
-  type Random,
-  randomUuid,
-  silentLogger,
-  systemClock,
-  systemRandom,
-  withDeadline,
-} from '@skarab/base';
+import { randomUuid, silentLogger, systemClock, systemRandom, withDeadline } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import {
   ConnectError,
@@ -22,7 +13,7 @@ import {
 } from '@skarab/connect';
 import { clientProperties, sourceSettings } from '@skarab/connect-mirror/flow';
 import { type Properties, readSettings } from '@skarab/connector';
-import { KafkaHealth, type ServiceEnvironment } from '@skarab/service';
+import { KafkaHealth } from '@skarab/service';
 import type { MetricsRegistry } from '@skarab/telemetry';
 import { createHealthProbe, untilReachable } from './cluster-wait.ts';
 import { providerProperties, withFileProvider, withPlaceholders } from './core/file-secrets.ts';
@@ -37,12 +28,10 @@ import {
 } from './core/flows.ts';
 import { FlowConnectors } from './flow-connectors.ts';
 import { guardedSource } from './guarded-source.ts';
-import { type FileOptions, mapFlows, providersOf, withResolvedFile } from './replication-file.ts';
+import { clientsOf, type FileOptions, mapFlows, providersOf, withResolvedFile } from './replication-file.ts';
 
 /** The options of `Replicator.start`. */
 export interface ReplicatorOptions extends FileOptions {
-  /** Options for all Kafka clients, such as the simulator's dialer. Default: the replicator's `clock` and `random`. */
-  readonly clients?: ServiceEnvironment['clients'] | undefined;
   /**
    * How the processes of a multi-node deployment reach each other. Without it, only the leader of a flow can start
    * tasks.
@@ -57,12 +46,6 @@ export interface ReplicatorOptions extends FileOptions {
   };
   /** Receives the metrics of all flows, with the labels `source` and `target`. Default: no metrics. */
   readonly metrics?: MetricsRegistry | undefined;
-  /** Receives the log messages. Default: no logs. */
-  readonly logger?: Logger | undefined;
-  /** The source of time and timers. Default: the system's clock. */
-  readonly clock?: Clock | undefined;
-  /** The source of randomness. Default: the system's. */
-  readonly random?: Random | undefined;
 }
 
 /** Everything needed to start one flow. `config` is the configuration that its connectors share. */
@@ -239,13 +222,23 @@ export class Replicator implements AsyncDisposable {
     });
 
     this.#workers.set(name, worker);
+    this.#checks.push(async () => failureOf(worker.herder, name));
     worker.failed.catch(this.#fail);
     await connectors.configured;
   }
 }
 
-const clientsOf = ({ clients, clock, random }: ReplicatorOptions): ServiceEnvironment['clients'] => ({
-  clock,
-  random,
-  ...clients,
-});
+/** Returns the first line of the trace of a failed connector or task, or undefined if there is none. */
+function failureOf(herder: Herder, flow: string): string | undefined {
+  try {
+    const statuses = herder.connectors().map((name) => herder.status(name));
+    const failed = statuses
+      .flatMap(({ connector, tasks }) => [connector, ...tasks])
+      .find(({ state }) => state === 'FAILED');
+    return failed && `${flow}: ${failed.trace?.split('\n')[0]}`;
+  } catch (error) {
+    // A new connector has no status yet.
+    if (error instanceof ConnectError) return undefined;
+    throw error;
+  }
+}

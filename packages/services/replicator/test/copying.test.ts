@@ -9,6 +9,7 @@ import { eventually } from '../../../../tests/harness/eventually.ts';
 import { Replicator, verify } from '../src/index.ts';
 import {
   batchesIn,
+  EXACTLY_ONCE,
   fileOf,
   numbers,
   produce,
@@ -44,7 +45,6 @@ async function setUp(t: TestContext, more: Properties = {}) {
 const noise = (size: number): string => randomBytes(size / 2).toString('hex');
 const withoutOffsets = <One extends { offset: number }>(records: One[]) =>
   records.map(({ offset: _, ...rest }) => rest);
-const EXACTLY_ONCE = { 'B.exactly.once.source.support': 'enabled', 'A.consumer.isolation.level': 'read_committed' };
 
 for (const [name, more] of Object.entries({ 'at least once': {}, 'exactly once': EXACTLY_ONCE }))
   test(`copies compressed batches byte for byte, ${name}`, async (t) => {
@@ -272,21 +272,5 @@ test('verifying a compacted copy asks for the latest record of each key, and for
   assert.deepEqual(
     (await verify({ properties })).map(({ verdict }) => verdict),
     ['compacted', 'behind', 'different', 'behind'],
-  );
-});
-
-test('reports a remote topic that was deleted', async (t) => {
-  const { a, b, start, lines } = await setUp(t);
-  await produce(a, 't', numbers(0, 5));
-  {
-    await using _ = await start();
-    await eventually(async () => assert.deepEqual(await valuesIn(b, 'A.t'), numbers(0, 5)));
-  }
-  assert.doesNotMatch(lines.join('\n'), /the remote topic was deleted/);
-  await b.admin.deleteTopics('A.t');
-  await produce(a, 't', ['5']);
-  await using _ = await start();
-  await eventually(() =>
-    assert.match(lines.join('\n'), /the remote topic was deleted.*"topic":"A.t".*"sourceOffset":5/),
   );
 });

@@ -100,4 +100,10 @@ for (const mode of ['disabled', 'enabled'])
       behind.stdout,
       new RegExp(`^A->B +t-0 +${count + 1} .* A.t-0 +${count} .* behind from offset ${count}$`, 'm'),
     );
+
+    const status = await runProgram(PROGRAM, ['replicate', 'status', file], {});
+    assert.equal(status.code, 1);
+    assert.match(status.stdout, /^A->B: needs attention\nNo replicator runs this flow\.\n[\s\S]*^t +A\.t +1 +1 /m);
+    const dryRun = await runProgram(PROGRAM, ['replicate', 'failover', file, '--dry-run'], {});
+    assert.match(dryRun.stdout, /^g +A\.t-0 [\s\S]*nothing has changed[\s\S]*1 offsets are not replicated/m);
   });

@@ -13,7 +13,7 @@ import { startMirrorProcess } from '../../../../tests/harness/connect/mirror-pro
 import { eventually } from '../../../../tests/harness/eventually.ts';
 import { type Distribution, requireKafkaJvm, writeProperties } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import { skarab } from '../../../../tests/harness/raw-client/brokers.ts';
-import { batchesIn, numbers, recordsIn, startSide, valuesIn } from './two-clusters.ts';
+import { lastCheckpointIn, numbers, recordsIn, startSide, valuesIn } from './two-clusters.ts';
 
 const INTERNAL = [
   'checkpoints.topic',
@@ -24,7 +24,7 @@ const INTERNAL = [
   'config.storage',
 ];
 
-/** The sample of Kafka's distribution, with a login at A and shorter waits. */
+/** The sample of Kafka's distribution, with authentication at A and shorter waits. */
 const fileOf = (a: string, b: string): Record<string, string> => ({
   clusters: 'A, B',
   'A.bootstrap.servers': a,
@@ -63,12 +63,6 @@ test('each continues where the other has stopped, and the JVM reads our topics',
   await b.admin.createTopics({ name: 't', partitions: 1 });
   const file = fileOf(a.broker.addressOf('LOGIN'), broker.bootstrapServers);
 
-  const lastCheckpoint = async (): Promise<number[]> => {
-    const value = (await batchesIn(b, 'A.checkpoints.internal')).flatMap((batch) => [...batch.records()]).at(-1)!
-      .value!;
-    return [2, 10].map((position) => Number(Buffer.from(value).readBigInt64BE(position)));
-  };
-
   /** Runs one of the two until it has copied another 1,000 records each way, and translated `offset` to `expected`. */
   const run = async (
     distribution: Distribution,
@@ -95,7 +89,7 @@ test('each continues where the other has stopped, and the JVM reads our topics',
           [a, 'B.t'],
         ] as const)
           assert.ok((await valuesIn(side, topic)).join() === numbers(0, from + 1000).join(), topic);
-        assert.deepEqual(await lastCheckpoint(), [offset, expected]);
+        assert.deepEqual(await lastCheckpointIn(b), [offset, expected]);
         await b.admin.describeTopics('A.heartbeats');
       });
     } catch (error) {

@@ -47,6 +47,16 @@ export function fileOf(a: string, b: string, more: Properties = {}): Properties 
   };
 }
 
+/** Slower rounds, for tests that mostly wait. */
+export const EACH_SECOND = {
+  'emit.checkpoints.interval.seconds': '1',
+  'refresh.groups.interval.seconds': '1',
+  'refresh.topics.interval.seconds': '1',
+  'sync.group.offsets.interval.seconds': '1',
+  'sync.topic.configs.enabled': 'false',
+  'sync.topic.acls.enabled': 'false',
+};
+
 /** Returns the committed batches of a partition. */
 export async function batchesIn(
   { kafka, admin }: Omit<Side, 'broker'>,
@@ -111,4 +121,28 @@ export function recordingLogger(lines: string[], common: LogFields = {}): Logger
     error: log,
     child: (fields) => recordingLogger(lines, { ...common, ...fields }),
   };
+}
+
+export const EXACTLY_ONCE = {
+  'B.exactly.once.source.support': 'enabled',
+  'A.consumer.isolation.level': 'read_committed',
+};
+
+export const commit = ({ admin }: Pick<Side, 'admin'>, group: string, topic: string, offset: number): Promise<void> =>
+  admin.alterGroupOffsets(group, { topic, partition: 0, offset });
+
+/** Returns the value that a group would read next, or undefined if it has no offset or has read everything. */
+export async function nextOf(
+  side: Omit<Side, 'broker'>,
+  group: string,
+  topic: string,
+): Promise<string | null | undefined> {
+  const committed = (await side.admin.listGroupOffsets(group)).offsets.find((one) => one.topic === topic)?.offset;
+  return (await recordsIn(side, topic)).find(({ offset }) => offset >= (committed ?? Number.POSITIVE_INFINITY))?.value;
+}
+
+/** Returns the upstream and the downstream offset of the latest checkpoint. */
+export async function lastCheckpointIn(side: Omit<Side, 'broker'>): Promise<number[]> {
+  const { value } = (await batchesIn(side, 'A.checkpoints.internal')).flatMap((batch) => [...batch.records()]).at(-1)!;
+  return [2, 10].map((position) => Number(Buffer.from(value!).readBigInt64BE(position)));
 }

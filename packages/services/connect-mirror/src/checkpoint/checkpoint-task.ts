@@ -1,8 +1,8 @@
 /**
- * The task of MirrorCheckpointConnector. It translates consumer group offsets, emits them as checkpoints, and commits
- * them in the target cluster.
+ * The task of MirrorCheckpointConnector. It translates group offsets, emits them as checkpoints, and commits them in
+ * the target cluster.
  */
-import { getOrInsert, sleep, TimeSlice } from '@skarab/base';
+import { ConcurrencyLimit, sleep, TimeSlice } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import {
   type SourceRecord,
@@ -11,51 +11,57 @@ import {
   schemaOf,
   type TopicPartition,
 } from '@skarab/connector';
-import { collectResults, createAdmin, hasCode, internalTopic, RETRY_MS, repeat, warn } from '../clients.ts';
-import { CheckpointStore, type EndOffsets, nameOf } from '../core/checkpoint-plan.ts';
-import type { Side } from '../core/client-properties.ts';
-import { type Checkpoint, decodeCheckpoint, decodeRuns, decodeSync, encodeCheckpoint } from '../core/formats.ts';
-import { OffsetTranslator } from '../core/offset-runs.ts';
-import type { ReplicationPolicy } from '../core/replication-policy.ts';
 import {
-  createConfinementFilter,
-  createFilter,
-  createReplicationPolicy,
-  type Filter,
-  locateOffsetTopics,
-} from '../core/selection.ts';
+  createAdmin,
+  fetchOffsets,
+  fetchTopicIds,
+  hasCode,
+  internalTopic,
+  RETRY_MS,
+  repeat,
+  warn,
+} from '../clients.ts';
+import { CheckpointStore, nameOf, type RemoteLogs } from '../core/checkpoint-plan.ts';
+import type { Side } from '../core/client-properties.ts';
+import { type Checkpoint, decodeCheckpoint, encodeCheckpoint } from '../core/formats.ts';
+import type { ReplicationPolicy } from '../core/replication-policy.ts';
+import { createConfinementFilter, createFilter, createReplicationPolicy, type Filter } from '../core/selection.ts';
 import { type checkpointSettings, intervalMsOf } from '../core/settings.ts';
-import { readAssignedNames } from '../task-configs.ts';
-import { GROUPS_PROPERTY } from './group-discovery.ts';
-import { TopicFollower } from './topic-follower.ts';
+import { FlowStateReader } from '../flow-state.ts';
+import { commitGroupOffsets, fetchGroupOffsets, type Group } from '../groups.ts';
+import { MapReader } from '../map-reader.ts';
+import { readTopic } from '../topic-follower.ts';
+import { readAssignedGroups } from './group-discovery.ts';
 
 type Context = SourceTaskContext<typeof checkpointSettings>;
 
 const BYTES = schemaOf.bytes();
+/** A remote partition without a leader delays a round by this long. */
+const LOOKUP_TIMEOUT_MS = 10_000;
 
 export class CheckpointTask implements SourceTask {
   readonly #context: Context;
-  readonly #groups: readonly string[];
+  readonly #groups: readonly Group[];
   readonly #policy: ReplicationPolicy;
   readonly #isTopic: Filter;
   readonly #topic: string;
   readonly #admins: Readonly<Record<Side, Admin>>;
-  readonly #followers: readonly TopicFollower[];
-  readonly #translators = new Map<string, OffsetTranslator>();
+  readonly #mapReader: MapReader;
+  readonly #state: FlowStateReader;
+  readonly #stateReads = new ConcurrencyLimit(1);
   readonly #checkpoints = new CheckpointStore();
   #isRestored = false;
   #roundMs: number;
 
   constructor(context: Context) {
     const { settings, properties, metrics, clock } = context;
-    const { side, runs, syncs } = locateOffsetTopics(settings);
     const [isListed, isConfined] = [
       createFilter(settings.topics, settings['topics.exclude']),
       createConfinementFilter(settings),
     ];
 
     this.#context = context;
-    this.#groups = readAssignedNames(properties, GROUPS_PROPERTY);
+    this.#groups = readAssignedGroups(properties);
     this.#policy = createReplicationPolicy(settings);
     this.#isTopic = (topic) => isListed(topic) && !isConfined(topic);
     this.#topic = this.#policy.checkpointsTopic(settings['source.cluster.alias']);
@@ -63,17 +69,8 @@ export class CheckpointTask implements SourceTask {
       source: createAdmin(context, 'source', 'checkpoint'),
       target: createAdmin(context, 'target', 'checkpoint'),
     };
-
-    this.#followers = [
-      new TopicFollower(context, side, syncs, (record) => {
-        const sync = decodeSync(record);
-        this.#translatorOf(sync).syncs.addSync(sync.upstreamOffset, sync.downstreamOffset);
-      }),
-      new TopicFollower(context, side, runs, (record) => {
-        const found = decodeRuns(record);
-        for (const run of found.runs) this.#translatorOf(found).runs.add(run);
-      }),
-    ];
+    this.#mapReader = new MapReader(context);
+    this.#state = new FlowStateReader(context);
 
     this.#roundMs = clock.monotonicMs();
     const help = 'The time since the offsets of the groups were last translated';
@@ -86,15 +83,21 @@ export class CheckpointTask implements SourceTask {
     const intervalMs = intervalMsOf(settings, 'emit.checkpoints');
     const commitIntervalMs = intervalMsOf(settings, 'sync.group.offsets');
     let isCommitting = false;
+
     while (!signal.aborted) {
-      const checkpoints = await this.#translate().catch((error: unknown) =>
-        warn(context, 'cannot translate offsets', error),
-      );
+      let problem: string | undefined;
+      const checkpoints = await this.#translate().catch((error: Error) => {
+        problem = `The offsets of the groups cannot be translated: ${error.message}`;
+        warn(context, 'cannot translate offsets', error);
+      });
+      if (!signal.aborted) context.reportStall('translation', problem);
+
       // Start committing even if translation failed, so that the restored checkpoints are committed while the source
       // cluster is unavailable.
       if (this.#isRestored && !isCommitting)
         void repeat(context, commitIntervalMs, 'cannot commit translated offsets', () => this.#commit());
       isCommitting = this.#isRestored;
+
       if (checkpoints !== undefined && checkpoints.length > 0)
         yield checkpoints.map((checkpoint) => this.#toSourceRecord(checkpoint));
       await sleep(clock, checkpoints === undefined ? Math.min(intervalMs, RETRY_MS) : intervalMs, signal);
@@ -103,12 +106,11 @@ export class CheckpointTask implements SourceTask {
 
   async close(): Promise<void> {
     const { source, target } = this.#admins;
-    await Promise.all([source, target, ...this.#followers].map((client) => client[Symbol.asyncDispose]()));
+    await Promise.all([source, target, this.#mapReader, this.#state].map((client) => client[Symbol.asyncDispose]()));
   }
 
-  #translatorOf(partition: TopicPartition): OffsetTranslator {
-    const create = (): OffsetTranslator => new OffsetTranslator(this.#context.settings['offset.runs.max']);
-    return getOrInsert(this.#translators, nameOf(partition), create);
+  async #isStopped(): Promise<boolean> {
+    return (await this.#stateReads.run(() => this.#state.read(this.#admins.target))).phase !== 'running';
   }
 
   /**
@@ -118,100 +120,118 @@ export class CheckpointTask implements SourceTask {
     const { settings, signal } = this.#context;
     const topic = internalTopic(this.#topic, settings['checkpoints.topic.replication.factor']);
     await this.#admins.target.ensureTopic(topic, { signal });
-    const groups = new Set(this.#groups);
-    await using follower = new TopicFollower(this.#context, 'target', this.#topic, (record) => {
-      const checkpoint = decodeCheckpoint(record);
-      if (groups.has(checkpoint.group)) this.#checkpoints.restore(checkpoint);
+
+    const groups = new Set(this.#groups.map(({ groupId }) => groupId));
+    await readTopic(this.#context, this.#admins.target, {
+      side: 'target',
+      topic: this.#topic,
+      apply: (record) => {
+        const checkpoint = decodeCheckpoint(record);
+        if (groups.has(checkpoint.group)) this.#checkpoints.restore(checkpoint);
+      },
     });
-    await follower.catchUp(this.#admins.target);
     this.#isRestored = true;
   }
 
   /** Translates the committed offsets of all assigned groups, and returns the checkpoints that have changed. */
   async #translate(): Promise<Checkpoint[]> {
-    const { settings, clock } = this.#context;
+    const { clock, signal } = this.#context;
     if (!this.#isRestored) await this.#restore();
+    if (await this.#isStopped()) return [];
+
+    // Look up the IDs before the offsets. Otherwise an offset of a deleted topic could get the ID of its successor.
+    const sourceIds = new Map(
+      (await this.#admins.source.listTopics({ signal })).map(({ name, topicId }) => [name, topicId]),
+    );
     const groups = await this.#fetchGroupOffsets('source');
-    for (const follower of this.#followers)
-      await follower.catchUp(this.#admins[settings['offset-syncs.topic.location']]);
+    await this.#mapReader.catchUp(this.#admins);
+    const wanted = groups.flatMap(({ offsets }) => offsets.filter(({ topic }) => this.#isTopic(topic)));
+    const remotes = wanted.map(({ topic, partition }) => ({ topic: this.#policy.remote(topic), partition }));
+    const logs = await this.#fetchRemoteLogs([...remotes, ...this.#allCheckpoints()]);
+
     const slice = new TimeSlice(clock);
-    const translated: Checkpoint[] = [];
-
-    for (const { groupId: group, offsets } of groups) {
+    const changed = this.#checkpoints.retire(logs);
+    for (const { groupId: group, isShareGroup, offsets } of groups) {
       for (const { topic, partition, offset: upstreamOffset, metadata } of offsets) {
-        const downstreamOffset = this.#translators.get(nameOf({ topic, partition }))?.translate(upstreamOffset);
-        if (downstreamOffset === undefined || upstreamOffset < 0 || !this.#isTopic(topic)) continue;
-        translated.push({
-          group,
-          topic: this.#policy.remote(topic),
-          partition,
-          upstreamOffset,
-          downstreamOffset,
-          metadata,
-        });
-      }
+        const remote = { topic: this.#policy.remote(topic), partition };
+        const [sourceId, targetId] = [sourceIds.get(topic), logs.get(nameOf(remote))?.topicId];
+        if (sourceId === undefined || targetId === undefined || !this.#isTopic(topic)) continue;
 
+        const map = this.#mapReader.map.of({ topic, partition });
+        const downstreamOffset = map.translate({ sourceId, targetId }, upstreamOffset);
+        if (downstreamOffset === undefined) continue;
+        const origin = { sourceId, targetId, startedMs: map.startedMs, isShareGroup };
+        const next = this.#checkpoints.advance(
+          { group, ...remote, upstreamOffset, downstreamOffset, metadata, origin },
+          logs,
+        );
+        if (next !== undefined) changed.push(next);
+      }
       if (slice.isOver) await slice.renew();
     }
 
-    const ends = await this.#fetchEndOffsets(translated);
     this.#roundMs = clock.monotonicMs();
-    return translated.filter((checkpoint) => this.#checkpoints.advance(checkpoint, ends));
+    return changed;
   }
 
   async #commit(): Promise<void> {
-    const { signal } = this.#context;
-    const ends = await this.#fetchEndOffsets(this.#groups.flatMap((group) => this.#checkpoints.of(group)));
-    for (const { groupId, offsets } of await this.#fetchGroupOffsets('target')) {
-      const ahead = this.#checkpoints.ahead(groupId, offsets, ends);
-      if (ahead.length === 0) continue;
-      const commits = ahead.map(({ topic, partition, downstreamOffset, metadata }) => ({
-        topic,
-        partition,
-        offset: downstreamOffset,
-        metadata,
-      }));
-      await this.#admins.target.alterGroupOffsets(groupId, commits, { signal }).catch((error: unknown) => {
-        // UNKNOWN_MEMBER_ID means that the group has active members in the target cluster, which is expected. Checking
-        // for members before the commit would not help, because a member could join in between.
-        if (!hasCode(error, 'UNKNOWN_MEMBER_ID')) warn(this.#context, `cannot commit the offsets of ${groupId}`, error);
-      });
+    const logs = await this.#fetchRemoteLogs(this.#allCheckpoints());
+    const groups = await this.#fetchGroupOffsets('target');
+    if (await this.#isStopped()) return;
+
+    for (const group of groups) {
+      const checkpoints = this.#checkpoints.toCommit(group.groupId, group.offsets, logs);
+      if (checkpoints.length === 0) continue;
+      const offsets = checkpoints.map((checkpoint) => ({ ...checkpoint, offset: checkpoint.downstreamOffset }));
+      await commitGroupOffsets(this.#admins.target, { ...group, offsets }, this.#context.signal).catch(
+        (error: unknown) => {
+          // These errors mean that the group has active members in the target cluster, which is expected. Checking for
+          // members before the commit would not help, because a member could join in between.
+          if (!hasCode(error, 'UNKNOWN_MEMBER_ID', 'NON_EMPTY_GROUP'))
+            warn(this.#context, `cannot commit the offsets of ${group.groupId}`, error);
+        },
+      );
     }
   }
 
+  #allCheckpoints(): Checkpoint[] {
+    return this.#groups.flatMap(({ groupId }) => this.#checkpoints.of(groupId));
+  }
+
   #fetchGroupOffsets(side: Side) {
-    const call = this.#admins[side].listGroupOffsets(this.#groups, { signal: this.#context.signal });
-    return collectResults(call, (error) =>
+    return fetchGroupOffsets(this.#admins[side], this.#groups, this.#context.signal, (error) =>
       warn(this.#context, `cannot read the offsets of a group in the ${side}`, error),
     );
   }
 
-  /**
-   * Fetches the end offsets of the checkpoints' remote partitions. Topics that do not exist in the target are omitted.
-   */
-  async #fetchEndOffsets(checkpoints: readonly Checkpoint[]): Promise<EndOffsets> {
+  /** Omits the partitions that do not exist or have no leader. */
+  async #fetchRemoteLogs(partitions: readonly TopicPartition[]): Promise<RemoteLogs> {
     const { signal } = this.#context;
     const { target } = this.#admins;
-    const topics = new Set((await target.listTopics({ signal })).map(({ name }) => name));
-    const wanted = checkpoints.filter(({ topic }) => topics.has(topic));
-    const partitions = new Map(
-      wanted.map(({ topic, partition }) => [nameOf({ topic, partition }), { topic, partition }]),
+    const ids = await fetchTopicIds(
+      target,
+      partitions.map(({ topic }) => topic),
+      { signal },
     );
-    const call = target.listOffsets([...partitions.values()], { signal });
-    const ends = await collectResults(call, (error) =>
-      warn(this.#context, 'cannot look up the end offset of a remote partition', error),
+    const existing = partitions.filter(({ topic }) => ids.has(topic));
+    const ends = await fetchOffsets(target, 'latest', existing, { signal, timeoutMs: LOOKUP_TIMEOUT_MS });
+    const known = existing.filter((one) => ends.has(nameOf(one)));
+    return new Map(
+      known.map((one) => [nameOf(one), { topicId: ids.get(one.topic)!, endOffset: ends.get(nameOf(one))! }]),
     );
-    return new Map(ends.map((end) => [nameOf(end), end.offset]));
   }
 
   #toSourceRecord(checkpoint: Checkpoint): SourceRecord {
     const { group, topic, partition } = checkpoint;
+    const { key, value, headers = [] } = encodeCheckpoint(checkpoint);
     return {
       topic: this.#topic,
       partition: 0,
       keySchema: BYTES,
+      key,
       valueSchema: BYTES,
-      ...encodeCheckpoint(checkpoint),
+      value,
+      headers: headers.map(({ key: name, value }) => ({ name, schema: BYTES, value })),
       // The field order is part of the stored offset key, so it must match the JVM's.
       sourcePartition: { partition, topic, group },
       sourceOffset: { offset: 0 },

@@ -63,6 +63,9 @@ export function mergeSizes(
 
 const MIB = 1024 * 1024;
 
+/** Five batches of 4 MiB in flight saturate any link, and still fit into the producer's buffer. */
+export const maxMergedBytes = ({ maxBytes }: MergeSizes): number => Math.min(maxBytes, 4 * MIB);
+
 /**
  * Returns the maximum size of a fetch response.
  *
@@ -86,7 +89,8 @@ export function* groupBatches(
   offset: number,
   sizes: MergeSizes,
 ): Generator<BatchGroup> {
-  const isIntact = (batch: RecordBatch): boolean => isCopyable(batch) && batch.baseOffset >= offset;
+  const isIntact = (batch: RecordBatch): boolean =>
+    isCopyable(batch) && batch.baseOffset >= offset && batch.sizeInBytes <= sizes.maxBytes;
   const copyOf = (some: RecordBatch[]): BatchGroup => ({
     batches: some,
     isWhole: some.length === 1 && isIntact(some[0]!),
@@ -97,7 +101,7 @@ export function* groupBatches(
   for (const batch of batches) {
     const { sizeInBytes, isCompressed, compressionType } = batch;
     const mayMerge = !isIntact(batch) || sizeInBytes < (isCompressed ? sizes.compressedBytes : sizes.uncompressedBytes);
-    const fits = groupBytes + sizeInBytes <= sizes.maxBytes * (isCompressed ? COMPRESSED_SHARE : 1);
+    const fits = groupBytes + sizeInBytes <= maxMergedBytes(sizes) * (isCompressed ? COMPRESSED_SHARE : 1);
     if (group.length > 0 && !(mayMerge && fits && compressionType === group[0]!.compressionType)) {
       yield copyOf(group);
       [group, groupBytes] = [[], 0];

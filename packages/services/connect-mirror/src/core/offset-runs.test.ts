@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
-import { createRun, FROM_START, OffsetRuns, OffsetTranslator, type Run } from './offset-runs.ts';
+import { createRun, FROM_START, OffsetRuns, type Run } from './offset-runs.ts';
 
 function runsOf(...given: Run[]): OffsetRuns {
   const runs = new OffsetRuns(8);
@@ -27,34 +27,26 @@ test('keeps the first copy of records that a superseded task has written again',
   );
 });
 
-test('translates exactly again after the remote topic was recreated with more records', () => {
-  const translator = new OffsetTranslator(8);
-  translator.runs.add(createRun(1000, 0, 500));
-  translator.runs.add(createRun(FROM_START, 0, 0));
-  translator.runs.add(createRun(0, 0, 1500));
-  assert.equal(translator.translate(1200), 1200);
-});
-
 test('forgets all runs when a partition is copied from its start, and those that the copy has lost', () => {
   assert.equal(runsOf(createRun(0, 0, 100), createRun(FROM_START, 100, 0), createRun(0, 100, 5)).translate(3), 103);
   assert.equal(runsOf(createRun(0, 0, 100), createRun(100, 0, 5)).translate(50), undefined);
 });
 
-test('falls back to syncs before and after the runs, and when they show that the remote topic was recreated', () => {
-  const translator = new OffsetTranslator(8);
-  translator.runs.add(createRun(100, 1000, 100));
-  for (const [upstreamOffset, downstreamOffset] of [
-    [0, 900],
-    [199, 1099],
-    [300, 1200],
-  ] as const)
-    translator.syncs.addSync(upstreamOffset, downstreamOffset);
+test('translates back to an offset below which everything was read', () => {
+  const runs = runsOf(createRun(10, 2, 5), createRun(30, 20, 2));
   assert.deepEqual(
-    [0, 50, 150, 250, 300, 400].map((offset) => translator.translate(offset)),
-    [900, 901, 1050, 1100, 1200, 1201],
+    [1, 2, 5, 7, 15, 21, 99].map((offset) => runs.translateBack(offset)),
+    [undefined, 10, 13, 15, 15, 31, 32],
   );
-  translator.syncs.addSync(400, 0);
-  assert.equal(translator.translate(150), undefined);
+});
+
+test('with too many runs, a group repeats only a small share of its lag', () => {
+  const [runs, count] = [new OffsetRuns(1024), 200_000];
+  for (let index = 0; index < count; index++) runs.add(createRun(2 * index, index, 1));
+  for (let index = 0; index < count; index += 997) {
+    const repeated = index - runs.translate(2 * index)!;
+    assert.ok(repeated >= 0 && repeated <= (count - index) / 20, `${repeated} at ${index}`);
+  }
 });
 
 test('never passes an unread record, whatever is repeated, lost or dropped for lack of memory', () => {
@@ -63,19 +55,18 @@ test('never passes an unread record, whatever is repeated, lost or dropped for l
     const source = Array.from({ length: 300 }, (_, offset) => offset).filter(() => random.int(4) > 0);
     /** The source offset at each offset of the copy, or -1 for a marker. */
     const copy: number[] = [];
-    const translator = new OffsetTranslator(8);
+    const runs = new OffsetRuns(8);
 
     for (let next = 0; next < source.length; next++) {
       if (random.int(40) === 0) next -= random.int(Math.min(next, 20) + 1);
       if (random.int(10) === 0) copy.push(-1);
-      if (random.int(10) > 0) translator.runs.add(createRun(source[next]!, copy.length, 1));
-      if (random.int(20) === 0) translator.syncs.addSync(source[next]!, copy.length);
+      if (random.int(10) > 0) runs.add(createRun(source[next]!, copy.length, 1));
       copy.push(source[next]!);
-      assert.ok(translator.runs.length <= 8);
+      assert.ok(runs.length <= 8);
     }
 
     for (let offset = 0; offset <= 301; offset += 3) {
-      const downstreamOffset = translator.translate(offset) ?? 0;
+      const downstreamOffset = runs.translate(offset) ?? 0;
       const ahead = new Set(copy.slice(downstreamOffset));
       assert.ok(
         downstreamOffset <= copy.length && source.every((one) => one < offset || ahead.has(one)),

@@ -50,6 +50,8 @@ export const upstreamEnd = (run: Run): number => run.upstreamOffset + run.length
 export const downstreamEnd = (run: Run): number => run.downstreamOffset + run.length;
 
 const FIELDS_PER_RUN = 3;
+const [UPSTREAM, DOWNSTREAM] = [0, 1];
+const KEPT_SHARE = 0.75;
 
 /** The runs of one partition, in ascending order of both upstream and downstream offsets. */
 export class OffsetRuns {
@@ -57,7 +59,7 @@ export class OffsetRuns {
   /** The three numbers of each run, in one flat array, because objects would take three times the memory. */
   #fields: number[] = [];
 
-  /** When there are more than `limit` runs, every second run of the older half is dropped. */
+  /** When there are more than `limit` runs, some are dropped, so that the error stays in proportion to the lag. */
   constructor(limit: number) {
     this.#limit = limit;
   }
@@ -87,6 +89,14 @@ export class OffsetRuns {
     this.#append(createRun(upstreamOffset + overlap, downstreamOffset + overlap, length - overlap));
   }
 
+  /** Forgets the records from an upstream offset on, because the source has lost them, and reuses their offsets. */
+  truncate(offset: number): void {
+    while (this.length > 0 && this.last!.upstreamOffset > offset) this.#removeLast();
+    const { last } = this;
+    if (last !== undefined && upstreamEnd(last) > offset)
+      this.#fields[this.#fields.length - 1] = offset - last.upstreamOffset;
+  }
+
   /**
    * Adds an offset sync as a run of one record. As on the JVM, it replaces syncs with the same or a later upstream
    * offset.
@@ -101,6 +111,23 @@ export class OffsetRuns {
     const run = this.#runAtOrBefore(offset);
     if (run === undefined) return undefined;
     return run.downstreamOffset + Math.min(offset - run.upstreamOffset, run.length);
+  }
+
+  /**
+   * The inverse of `translate`: returns an upstream offset below which a consumer at this downstream offset has read
+   * every record, or undefined if that is before the first run.
+   */
+  translateBack(offset: number): number | undefined {
+    const run = this.#at(this.#countUpTo(offset, DOWNSTREAM) - 1);
+    if (run === undefined) return undefined;
+    return Math.max(0, run.upstreamOffset + Math.min(offset - run.downstreamOffset, run.length));
+  }
+
+  /** Returns the lowest downstream offset, from this one on, that a run has written; or undefined if there is none. */
+  nextCopiedFrom(offset: number): number | undefined {
+    const count = this.#countUpTo(offset, DOWNSTREAM);
+    const run = this.#at(count - 1);
+    return run !== undefined && offset < downstreamEnd(run) ? offset : this.#at(count)?.downstreamOffset;
   }
 
   /** Whether an upstream offset is inside a run or exactly at its end. */
@@ -135,19 +162,31 @@ export class OffsetRuns {
       this.#fields[this.#fields.length - 1] = last.length + run.length;
     else this.#fields.push(run.upstreamOffset, run.downstreamOffset, run.length);
 
-    if (this.length > this.#limit) this.#thinOutOlderHalf();
+    if (this.length > this.#limit) this.#thinOut();
   }
 
   #removeLast(): void {
     this.#fields.length -= FIELDS_PER_RUN;
   }
 
-  #thinOutOlderHalf(): void {
-    const olderCount = this.#limit / 2;
-    this.#fields = this.#fields.filter((_, field) => {
-      const index = Math.floor(field / FIELDS_PER_RUN);
-      return index >= olderCount || index % 2 === 0;
-    });
+  /**
+   * Drops a quarter of the runs or more. A group that is inside a dropped run restarts at the end of the previous one.
+   * So a run may go if that distance is a small share of the group's lag. The lag only grows, so the share only
+   * shrinks.
+   */
+  #thinOut(): void {
+    const runs = this.toArray();
+    const end = downstreamEnd(runs.at(-1)!);
+    let kept = runs;
+    for (let share = 1 / this.#limit; kept.length > this.#limit * KEPT_SHARE; share *= 1.5) {
+      kept = [runs[0]!];
+      for (const [index, run] of runs.entries()) {
+        const next = runs[index + 1]?.downstreamOffset;
+        const mayGo = next !== undefined && next - downstreamEnd(kept.at(-1)!) <= share * (end - next + 1);
+        if (index > 0 && !mayGo) kept.push(run);
+      }
+    }
+    this.#fields = kept.flatMap((run) => [run.upstreamOffset, run.downstreamOffset, run.length]);
   }
 
   #at(index: number): Run | undefined {
@@ -160,46 +199,14 @@ export class OffsetRuns {
     return this.#at(this.#countUpTo(offset) - 1);
   }
 
-  /** Returns the number of runs that start at or before an upstream offset. */
-  #countUpTo(offset: number): number {
+  /** Returns the number of runs that start at or before an offset of one side. */
+  #countUpTo(offset: number, side = UPSTREAM): number {
     let [low, high] = [0, this.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.#fields[middle * FIELDS_PER_RUN]! <= offset) low = middle + 1;
+      if (this.#fields[middle * FIELDS_PER_RUN + side]! <= offset) low = middle + 1;
       else high = middle;
     }
     return low;
-  }
-}
-
-/** The number of offset syncs per partition that JVM MirrorMaker keeps. */
-const MAX_SYNCS = 64;
-
-/**
- * Translates offsets using runs. It falls back to offset syncs for offsets without a run, such as those that JVM
- * MirrorMaker replicated.
- */
-export class OffsetTranslator {
-  readonly runs: OffsetRuns;
-  readonly syncs = new OffsetRuns(MAX_SYNCS);
-
-  constructor(maxRuns: number) {
-    this.runs = new OffsetRuns(maxRuns);
-  }
-
-  /** Returns the downstream offset, or undefined if `offset` is before all known runs and syncs. */
-  translate(offset: number): number | undefined {
-    const bySyncs = this.syncs.translate(offset);
-    const byRuns = this.runs.translate(offset);
-    if (byRuns === undefined) return bySyncs;
-
-    // Use a sync only if it is past the nearest run. A sync inside a run may describe a second copy of the record.
-    const best =
-      this.syncs.endOfRunAt(offset) <= this.runs.endOfRunAt(offset) || this.runs.covers(offset)
-        ? byRuns
-        : Math.min(Math.max(byRuns, bySyncs ?? 0), this.runs.nextAfter(offset));
-
-    // If a later record has a lower downstream offset, the remote partition was recreated and the runs are stale.
-    return best > this.syncs.nextAfter(offset) ? bySyncs : best;
   }
 }

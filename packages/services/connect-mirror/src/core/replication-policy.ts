@@ -80,11 +80,15 @@ export class ReplicationPolicy {
   }
 
   /**
-   * Returns the name of the offset-runs topic. JVM MirrorMaker does not use this topic or the gaps topic, but their
-   * names make it treat them as internal and not replicate them.
+   * Returns the name of the topic with a flow's offset map, which is in its target. JVM MirrorMaker does not use this
+   * topic or the next two, but their names make it treat them as internal and not replicate them.
    */
-  runsTopic(other: string): string {
-    return this.#internal('mm2-offset-runs', other);
+  mapTopic(source: string): string {
+    return this.#internal('mm2-offset-map', source);
+  }
+
+  stateTopic(source: string): string {
+    return this.#internal('mm2-state', source);
   }
 
   gapsTopic(source: string): string {

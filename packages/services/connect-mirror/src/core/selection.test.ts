@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Properties, readSettings } from '@skarab/connector';
-import { createReplicationPolicy, createTopicClassifier, locateOffsetTopics } from './selection.ts';
+import { createReplicationPolicy, createTopicClassifier, locateSyncsTopic } from './selection.ts';
 import { PACKAGE, sourceSettings } from './settings.ts';
 
 const settingsOf = (more: Properties) =>
@@ -14,7 +14,7 @@ const copied = (more: Properties, topics: string): string =>
 const IDENTITY = { 'replication.policy.class': `${PACKAGE}.IdentityReplicationPolicy` };
 
 test('copies no topic that has been in the target, and no internal one', () => {
-  const internal = '__x .x mm2-offset-runs.B.internal C.checkpoints.internal';
+  const internal = '__x .x mm2-offset-map.B.internal C.checkpoints.internal';
   assert.equal(copied({ 'topics.exclude': '' }, `t B B. B.t C.B.t C.t C.B ${internal}`), 't B B. C.t C.B');
 });
 
@@ -39,11 +39,11 @@ test('a confined topic and its copies reach only clusters of its region', () => 
 
 test('the separator also names internal topics, unless that is switched off', () => {
   const separator = { 'replication.policy.separator': '_' };
-  assert.equal(locateOffsetTopics(settingsOf(separator)).syncs, 'mm2-offset-syncs_B_internal');
+  assert.equal(locateSyncsTopic(settingsOf(separator)).topic, 'mm2-offset-syncs_B_internal');
   const old = {
     ...separator,
     'replication.policy.internal.topic.separator.enabled': 'false',
     'offset-syncs.topic.location': 'target',
   };
-  assert.equal(locateOffsetTopics(settingsOf(old)).syncs, 'mm2-offset-syncs.A.internal');
+  assert.equal(locateSyncsTopic(settingsOf(old)).topic, 'mm2-offset-syncs.A.internal');
 });

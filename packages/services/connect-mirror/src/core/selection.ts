@@ -63,10 +63,9 @@ export function createTopicClassifier(settings: SourceSettings): (topic: string)
   };
 }
 
-/** Returns the names of the offset-syncs and offset-runs topics, and which cluster hosts them. */
-export function locateOffsetTopics(settings: SelectingSettings) {
+/** Returns the name of the offset-syncs topic, and which cluster hosts it. */
+export function locateSyncsTopic(settings: SelectingSettings) {
   const side = settings['offset-syncs.topic.location'];
   const other = settings[side === 'source' ? 'target.cluster.alias' : 'source.cluster.alias'];
-  const policy = createReplicationPolicy(settings);
-  return { side, syncs: policy.syncsTopic(other), runs: policy.runsTopic(other) };
+  return { side, topic: createReplicationPolicy(settings).syncsTopic(other) };
 }

@@ -100,15 +100,18 @@ const selecting = {
   ),
   'topic.filter.class': onlyClass('Selects topics.', `${PACKAGE}.DefaultTopicFilter`),
   'offset-syncs.topic.location': setting.choice(
-    'The cluster that hosts the offset-syncs and offset-runs topics. With `target`, nothing is written to the source.',
+    'The cluster that hosts the offset-syncs topic. With `target`, nothing is written to the source.',
     ['source', 'target'],
     { default: 'source' },
   ),
-  'emit.offset-syncs.enabled': setting.boolean('Whether offset syncs and runs are written. Checkpoints need them.', {
-    default: true,
-  }),
+  'emit.offset-syncs.enabled': setting.boolean(
+    'Whether offset syncs and the offset map are written. Checkpoints need them.',
+    {
+      default: true,
+    },
+  ),
   'offset.runs.max': setting.int(
-    'How many offset runs of a partition are kept in memory, at 24 bytes each. A group that is more than half as many runs behind may read some records again.',
+    'How many offset runs of a partition are kept in memory, at 24 bytes each. If there are more runs, a group may read a few percent of its lag again.',
     { default: 1024, min: 8, max: 16_384, importance: 'LOW' },
   ),
 };
@@ -152,7 +155,7 @@ export const sourceSettings = {
     },
   ),
   'offset-syncs.topic.replication.factor': replicas(
-    'The replication factor of the offset-syncs, offset-runs and gaps topics. The default is 3, or the number of brokers if that is lower.',
+    'The replication factor of the offset-syncs, offset-map, state and gaps topics. The default is 3, or the number of brokers if that is lower.',
   ),
   'offset.lag.max': setting.long(
     'After this many records, a partition gets an offset sync within half a second. After fewer, it gets one with the next commit.',

@@ -15,13 +15,19 @@ export interface ConfigRules {
 }
 
 /**
+ * MirrorMaker 2 leaves out what the source's brokers set in their files. For these configurations, that would let the
+ * target delete records that the source keeps.
+ */
+const RETENTION = /^(retention\.(ms|bytes)|cleanup\.policy)$/;
+
+/**
  * Returns the configurations that the remote topic should have. A null value means that the target cluster's default
  * should apply.
  */
 function wantedConfigs(source: readonly ConfigEntry[], rules: ConfigRules): [string, string | null][] {
   return source
     .filter(({ name, isReadOnly, isSensitive }) => !isReadOnly && !isSensitive && !rules.isExcluded(name))
-    .filter((entry) => entry.source !== 'STATIC_BROKER_CONFIG')
+    .filter((entry) => entry.source !== 'STATIC_BROKER_CONFIG' || RETENTION.test(entry.name))
     .map(({ name, value, source }) => [name, source === 'DEFAULT_CONFIG' && !rules.usesSourceDefaults ? null : value]);
 }
 

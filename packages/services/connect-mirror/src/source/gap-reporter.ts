@@ -2,10 +2,10 @@
  * Reports gaps, which are source offsets that are no longer available. Each gap is logged, counted in the metrics, and
  * written to the gaps topic in the target cluster.
  */
-import { Buffer } from 'node:buffer';
 import { getOrInsert } from '@skarab/base';
 import { type ConnectorContext, PermanentError } from '@skarab/connector';
 import { internalTopic } from '../clients.ts';
+import { encodeJson } from '../core/formats.ts';
 import { describeGap, type Gap } from '../core/gap.ts';
 import { createReplicationPolicy } from '../core/selection.ts';
 import type { sourceSettings } from '../core/settings.ts';
@@ -59,10 +59,8 @@ export class GapReporter {
     if (lastOffset !== null) count.offsets += lastOffset - firstOffset + 1;
     logger.error({ ...gap }, describeGap(gap));
     const cluster = settings['source.cluster.alias'];
-    const key = Buffer.from(JSON.stringify({ cluster, topic, partition }));
-    await this.#topic.write([
-      { key, value: Buffer.from(JSON.stringify({ cluster, ...gap, timestamp: clock.nowMs() })) },
-    ]);
+    const key = encodeJson({ cluster, topic, partition });
+    await this.#topic.write([{ key, value: encodeJson({ cluster, ...gap, timestamp: clock.nowMs() }) }]);
     if (settings['gap.policy'] === 'fail')
       throw new PermanentError(`${describeGap(gap)}. To go on without them, set gap.policy=continue.`);
   }

@@ -1,11 +1,11 @@
 /**
- * Writes to one of a task's internal topics: offset syncs, offset runs or gaps. Replication continues if this fails,
+ * Writes to one of a task's internal topics: offset syncs, the offset map or gaps. Replication continues if this fails,
  * for example because of missing ACLs.
  */
 import type { NewTopic, Producer } from '@skarab/client';
 import { createAdmin, createKafka, type MirrorContext, RETRY_MS, warn } from '../clients.ts';
 import type { Side } from '../core/client-properties.ts';
-import type { KeyAndValue } from '../core/formats.ts';
+import { type KeyAndValue, toProduced } from '../core/formats.ts';
 
 const TIMEOUT_MS = 30_000;
 
@@ -31,13 +31,15 @@ export class InternalTopicWriter {
    * Writes records, creating the topic first if necessary, and returns whether it succeeded. After a failure, it logs a
    * warning and skips writes for `RETRY_MS`. Calls must not overlap.
    */
-  async write(records: readonly KeyAndValue[]): Promise<boolean> {
+  async write(
+    records: readonly (KeyAndValue | { readonly key: Uint8Array; readonly value: null })[],
+  ): Promise<boolean> {
     const { clock } = this.#context;
     const { name: topic } = this.#topic;
     if (clock.monotonicMs() < this.#retryAtMs) return records.length === 0;
     try {
       const producer = this.#producer ?? (await this.#open());
-      await Promise.all(records.map((record) => producer.send({ topic, partition: 0, ...record })));
+      await Promise.all(records.map((record) => producer.send({ topic, ...toProduced(record) })));
       return true;
     } catch (error) {
       warn(this.#context, `cannot write to ${topic} in the ${this.#side} cluster`, error);

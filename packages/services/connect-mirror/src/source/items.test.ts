@@ -3,9 +3,10 @@ import { test } from 'node:test';
 import { crc32 } from 'node:zlib';
 import { foregroundClock as clock, TimeSlice, ZERO_UUID } from '@skarab/base';
 import { isCopyable } from '@skarab/client/batches';
+import type { SourceBatch } from '@skarab/connector';
 import { batchAt, buildBatch, RecordBatch } from '@skarab/records';
-import { toBatches } from './items.ts';
-import { MirroredPartition } from './mirrored-partition.ts';
+import { addBatches } from './items.ts';
+import { type MirroredItem, MirroredPartition } from './mirrored-partition.ts';
 
 /** Returns a message of the format v0, without a key. */
 function oldMessage(offset: number): RecordBatch {
@@ -24,9 +25,11 @@ test('encodes old messages and the rest of a compacted batch again, and keeps tr
     buildBatch({ baseOffset: 1, lastOffset: 9, deleteHorizonMs: 99, compression: 'lz4', records }),
   );
   const place = { topic: 't', partition: 0 };
-  const offsets = { topicId: ZERO_UUID, offset: 3, nextOffset: 12, endOffset: 12 };
+  const offsets = { topicId: ZERO_UUID, offset: 3, nextOffset: 12, nextEpoch: -1, endOffset: 12 };
 
-  const items = await toBatches(
+  const items: (MirroredItem & SourceBatch)[] = [];
+  await addBatches(
+    items,
     { kind: 'batches', ...place, ...offsets, batches: [compacted, oldMessage(10), oldMessage(11)] },
     new MirroredPartition('A', place, 'A.t', 8),
     { compressedBytes: 0, uncompressedBytes: 0, maxBytes: 1000 },

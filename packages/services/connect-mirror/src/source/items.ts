@@ -4,9 +4,9 @@
  */
 import { type Clock, nextTurn, type TimeSlice } from '@skarab/base';
 import type { FetchedBatches } from '@skarab/client/batches';
-import { type SourceBatch, schemaOf } from '@skarab/connector';
+import { type SourceItem, schemaOf } from '@skarab/connector';
 import { BatchBuilder, compressInBackground, RECORD_BATCH_OVERHEAD, type RecordBatch } from '@skarab/records';
-import { groupBatches, type MergeSizes } from '../core/copy-plan.ts';
+import { groupBatches, type MergeSizes, maxMergedBytes } from '../core/copy-plan.ts';
 import type { MirroredItem, MirroredPartition, Ranges } from './mirrored-partition.ts';
 
 const BYTES = schemaOf.bytes({ optional: true });
@@ -32,59 +32,65 @@ export function* toRecords(fetched: FetchedBatches, partition: MirroredPartition
   for (const batch of fetched.batches)
     for (const { offset, timestamp, key, value, headers, sizeInBytes } of batch.records()) {
       if (offset < fetched.offset) continue;
-      yield Object.assign(partition.createItem([{ offset, length: 1 }], sizeInBytes, timestamp), {
-        keySchema: BYTES,
-        key,
-        valueSchema: BYTES,
-        value,
-        timestamp: timestamp < 0 ? undefined : timestamp,
-        headers: headers.map((header) => ({ name: header.key, schema: BYTES, value: header.value })),
-      });
+      yield Object.assign(
+        partition.createItem([{ offset, length: 1 }], sizeInBytes, timestamp, batch.partitionLeaderEpoch),
+        {
+          keySchema: BYTES,
+          key,
+          valueSchema: BYTES,
+          value,
+          timestamp: timestamp < 0 ? undefined : timestamp,
+          headers: headers.map((header) => ({ name: header.key, schema: BYTES, value: header.value })),
+        },
+      );
     }
 }
 
 /**
- * Returns the batches of a fetch response, each either unchanged or merged with its neighbors.
+ * Adds the batches of a fetch response to `items`, each either unchanged or merged with its neighbors.
  *
- * @throws CorruptDataError
+ * @throws CorruptDataError. The batches before the damage have then been added.
  */
-export async function toBatches(
+export async function addBatches(
+  items: SourceItem[],
   fetched: FetchedBatches,
   partition: MirroredPartition,
   sizes: MergeSizes,
   scheduling: Scheduling,
-): Promise<(MirroredItem & SourceBatch)[]> {
-  const items: (MirroredItem & SourceBatch)[] = [];
-  const add = (value: Uint8Array, ranges: Ranges, recordCount: number, timestamp: number): void =>
-    void items.push(Object.assign(partition.createItem(ranges, value.length, timestamp), { value, recordCount }));
+): Promise<void> {
+  const add = (value: Uint8Array, ranges: Ranges, recordCount: number, last: RecordBatch): void => {
+    const item = partition.createItem(ranges, value.length, last.maxTimestamp, last.partitionLeaderEpoch);
+    items.push(Object.assign(item, { value, recordCount }));
+  };
 
   for (const { batches, isWhole } of groupBatches(fetched.batches, fetched.offset, sizes)) {
-    const { view, baseOffset, recordCount, maxTimestamp } = batches[0]!;
-    if (isWhole) add(view, [{ offset: baseOffset, length: recordCount }], recordCount, maxTimestamp);
+    const { view, baseOffset, recordCount } = batches[0]!;
+    if (isWhole) add(view, [{ offset: baseOffset, length: recordCount }], recordCount, batches[0]!);
     else
-      for await (const { builder, ranges } of merged(batches, fetched.offset, sizes.maxBytes, scheduling)) {
+      for await (const { builder, ranges, last } of merged(batches, fetched.offset, sizes, scheduling)) {
         if (builder.options.compression !== 'none')
           await compressInBackground(builder, () => nextTurn(scheduling.clock));
-        add(builder.build(), ranges, builder.recordCount, batches.at(-1)!.maxTimestamp);
+        add(builder.build(), ranges, builder.recordCount, last);
       }
     if (scheduling.slice.isOver) await scheduling.slice.renew();
   }
-
-  return items;
 }
 
 /**
  * Re-encodes the records from `offset` on, keeping their codec and timestamps. It usually yields one batch, and more if
- * the size limit requires it.
+ * the size limit requires it. A record that the target may reject for its size gets a batch of its own. Otherwise the
+ * producer would split the batch, and write its other records again with each attempt.
  */
-async function* merged(batches: readonly RecordBatch[], offset: number, maxBytes: number, { slice }: Scheduling) {
+async function* merged(batches: readonly RecordBatch[], offset: number, sizes: MergeSizes, { slice }: Scheduling) {
   const compression = batches[0]!.compressionType;
-  const limit = compression === 'none' ? maxBytes : MAX_UNCOMPRESSED_BYTES;
+  const limit = compression === 'none' ? maxMergedBytes(sizes) : MAX_UNCOMPRESSED_BYTES;
   let unread = batches.reduce((sum, batch) => sum + batch.sizeInBytes + batch.recordCount * DELTA_BYTES, 0);
 
   const begin = () => ({
     builder: new BatchBuilder({ compression }, Math.min(RECORD_BATCH_OVERHEAD + unread, limit)),
     ranges: [] as Ranges,
+    last: batches[0]!,
+    isFull: false,
   });
   let part = begin();
 
@@ -92,12 +98,15 @@ async function* merged(batches: readonly RecordBatch[], offset: number, maxBytes
     for (const record of batch.records()) {
       if (record.offset < offset) continue;
       const size = part.builder.uncompressedSizeInBytes + record.sizeInBytes + DELTA_BYTES;
-      if (size > limit && part.ranges.length > 0) {
+      const isOversized = record.sizeInBytes > sizes.maxBytes - RECORD_BATCH_OVERHEAD;
+      if ((size > limit || isOversized || part.isFull) && part.ranges.length > 0) {
         yield part;
         part = begin();
       }
       const { timestamp, key, value, headers } = record;
       part.builder.append({ timestamp, key, value, headers });
+      part.last = batch;
+      part.isFull = isOversized;
       const last = part.ranges.at(-1);
       if (last !== undefined && last.offset + last.length === record.offset) last.length++;
       else part.ranges.push({ offset: record.offset, length: 1 });

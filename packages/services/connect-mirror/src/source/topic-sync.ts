@@ -125,6 +125,9 @@ class TopicSync {
         .map(({ partition }) => `${topic.name}-${partition}`),
     );
     this.#uncopiedCount = topics.reduce((sum, { partitions }) => sum + partitions.length, 0) - names.length;
+    const uncopied = topics.filter((topic) => needsCopy && countOf(topic) < topic.partitions.length);
+    const reason = `These topics are not replicated, because the target does not create them or their partitions: ${uncopied.map(({ name }) => name).join(', ')}. The log has its error.`;
+    this.#context.reportStall('remote-topics', uncopied.length > 0 ? reason : undefined, 'FAILED');
     return { names, isComplete: this.#uncopiedCount === 0 };
   }
 

@@ -6,13 +6,14 @@ import { crc32c, type DecodedRecord } from '@skarab/records';
  * The result of comparing a remote partition with its source.
  *
  * - `equal`: both have the same records in the same order.
- * - `extra`: the remote partition has all records in order, plus others, such as duplicates after a crash.
- * - `compacted`: the remote partition is compacted, and has the latest record of each key.
+ * - `extra`: the remote partition has all records in order, and some of them twice, as after a crash.
+ * - `compacted`: a side is compacted, and each key has the same latest value on both.
  * - `behind`: the remote partition has the records up to some offset, and nothing after them.
- * - `different`: the remote partition lacks a record, and has other records in its place.
- * - `missing`: the remote partition does not exist.
+ * - `different`: the remote partition lacks a record that will not arrive, or has one that the source does not have.
+ * - `missing`: the remote partition does not exist, or has no leader.
+ * - `unknown`: not all records could be compared.
  */
-export type Verdict = 'equal' | 'extra' | 'compacted' | 'behind' | 'different' | 'missing';
+export type Verdict = 'equal' | 'extra' | 'compacted' | 'behind' | 'different' | 'missing' | 'unknown';
 
 /** The number and checksum of the records that were compared on one side. */
 export interface SideReport {
@@ -30,6 +31,8 @@ export interface PartitionReport {
   readonly target: SideReport;
   /** The offset of the first source record that is missing from the remote partition, or null. */
   readonly firstMissingOffset: number | null;
+  /** The offset of the first remote record that the source does not have, or null. */
+  readonly firstForeignOffset: number | null;
   /** The number of remote records that precede the source's oldest remaining record. They are not compared. */
   readonly olderCount: number;
 }
@@ -79,6 +82,8 @@ class RunningChecksum {
   }
 }
 
+const MAX_SEEN_BYTES = 16 * 1024 * 1024;
+
 export class Comparison {
   readonly #source = new RunningChecksum();
   readonly #target = new RunningChecksum();
@@ -95,11 +100,16 @@ export class Comparison {
    */
   #endsLater = false;
   #firstMissingOffset: number | null = null;
-  readonly #isCompacted: boolean;
+  #firstForeignOffset: number | null = null;
+  /**
+   * One bit for the hash of each matched record, which tells a duplicate from a record of another origin. A collision
+   * can make such a record count as a duplicate, but never makes a copy equal.
+   */
+  readonly #seen: Uint8Array;
 
-  /** With `isCompacted`, the caller passes only those source records that survive compaction. */
-  constructor(hasSourceDeleted: boolean, isCompacted = false) {
-    this.#isCompacted = isCompacted;
+  /** `sourceOffsets` is an upper bound on the number of source records. */
+  constructor(hasSourceDeleted: boolean, sourceOffsets = 0) {
+    this.#seen = new Uint8Array(Math.min(Math.max(8 * sourceOffsets, 1 << 16), MAX_SEEN_BYTES));
     this.#mayBeOlder = hasSourceDeleted;
   }
 
@@ -114,6 +124,9 @@ export class Comparison {
     else if (this.#mayBeOlder) this.#olderCount++;
     else {
       this.#target.add(target);
+      const [byte, bit] = [(target.hash >>> 3) % this.#seen.length, 1 << (target.hash & 7)];
+      if (isMatch) this.#seen[byte]! |= bit;
+      else if ((this.#seen[byte]! & bit) === 0) this.#firstForeignOffset ??= target.offset;
       this.#unmatchedCount = isMatch ? 0 : this.#unmatchedCount + 1;
     }
     if (target !== undefined)
@@ -126,11 +139,20 @@ export class Comparison {
   report(): PartitionReport {
     const [source, target] = [this.#source.report(), this.#target.report()];
     const whole = target.count === source.count ? 'equal' : 'extra';
-    const complete = this.#isCompacted ? 'compacted' : whole;
-    const endsEarly = this.#mayBeOlder || this.#isCompacted ? !this.#endsLater : this.#unmatchedCount === 0;
-    const incomplete = endsEarly ? 'behind' : 'different';
+    const complete = this.#firstForeignOffset === null ? whole : 'different';
+    const endsEarly = this.#mayBeOlder ? !this.#endsLater : this.#unmatchedCount === 0;
+    const incomplete = endsEarly && this.#firstForeignOffset === null ? 'behind' : 'different';
     const verdict = this.#firstMissingOffset === null ? complete : incomplete;
-    return { verdict, source, target, firstMissingOffset: this.#firstMissingOffset, olderCount: this.#olderCount };
+    // After a missing record, no later one matches, so only the first of the two offsets is meaningful.
+    const firstForeignOffset = this.#firstMissingOffset === null ? this.#firstForeignOffset : null;
+    return {
+      verdict,
+      source,
+      target,
+      firstMissingOffset: this.#firstMissingOffset,
+      firstForeignOffset,
+      olderCount: this.#olderCount,
+    };
   }
 }
 

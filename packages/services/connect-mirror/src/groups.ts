@@ -1,0 +1,81 @@
+/** Reads and commits the offsets of consumer groups, streams groups and share groups in the same way. */
+import type { KafkaError } from '@skarab/base';
+import type { Admin } from '@skarab/client';
+import type { PartitionOffset } from '@skarab/connector';
+import { collectResults } from './clients.ts';
+
+export interface Group {
+  readonly groupId: string;
+  /** The offset of a share group is its start offset. Records after it are delivered again, even if acknowledged. */
+  readonly isShareGroup: boolean;
+}
+
+export interface GroupOffset extends PartitionOffset {
+  readonly metadata: string;
+}
+
+export interface GroupOffsets extends Group {
+  readonly offsets: readonly GroupOffset[];
+}
+
+const READERS = ['', 'consumer', 'streams', 'share'];
+
+/** Whether a group in this state may have members. */
+export const isActiveState = (state: string): boolean => !/^(empty|dead)$/i.test(state);
+
+/** Lists the groups that read topics, unlike those of Connect workers. */
+export async function listGroups(
+  admin: Admin,
+  signal: AbortSignal,
+): Promise<(Group & { readonly isActive: boolean })[]> {
+  return (await admin.listGroups({ signal }))
+    .filter(({ protocolType }) => READERS.includes(protocolType))
+    .map(({ groupId, protocolType, state }) => ({
+      groupId,
+      isShareGroup: protocolType === 'share',
+      isActive: isActiveState(state),
+    }));
+}
+
+/** Returns the offsets of the groups that can be read, and passes the errors of the others to `onError`. */
+export async function fetchGroupOffsets(
+  admin: Admin,
+  groups: readonly Group[],
+  signal: AbortSignal,
+  onError: (error: KafkaError) => void,
+): Promise<GroupOffsets[]> {
+  const idsOf = (isShare: boolean): string[] =>
+    groups.filter(({ isShareGroup }) => isShareGroup === isShare).map(({ groupId }) => groupId);
+  const consumers = await collectResults(admin.listGroupOffsets(idsOf(false), { signal }), onError);
+  const shares =
+    idsOf(true).length === 0 ? [] : await collectResults(admin.listShareGroupOffsets(idsOf(true), { signal }), onError);
+
+  const found = [
+    ...consumers.map(({ groupId, offsets }) => ({ groupId, isShareGroup: false, offsets })),
+    ...shares.map(({ groupId, offsets }) => ({
+      groupId,
+      isShareGroup: true,
+      offsets: offsets.map(({ topic, partition, startOffset }) => ({
+        topic,
+        partition,
+        offset: startOffset ?? -1,
+        metadata: '',
+      })),
+    })),
+  ];
+  return found.map((group) => ({ ...group, offsets: group.offsets.filter(({ offset }) => offset >= 0) }));
+}
+
+/** @throws the errors of Kafka, such as UNKNOWN_MEMBER_ID or NON_EMPTY_GROUP if the group has members. */
+export function commitGroupOffsets(admin: Admin, group: GroupOffsets, signal: AbortSignal): Promise<void> {
+  // Leave out the leader epoch, which belongs to the other cluster.
+  const offsets = group.offsets.map(({ topic, partition, offset, metadata }) => ({
+    topic,
+    partition,
+    offset,
+    metadata,
+  }));
+  return group.isShareGroup
+    ? admin.alterShareGroupOffsets(group.groupId, offsets, { signal })
+    : admin.alterGroupOffsets(group.groupId, offsets, { signal });
+}

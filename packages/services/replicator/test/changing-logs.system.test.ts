@@ -1,0 +1,200 @@
+/** Topics that are recreated, truncated, offline or too strict, and what the flow and its status then say. */
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import type { Properties } from '@skarab/connector';
+import { startCluster } from '@skarab/testing';
+import { eventually } from '../../../../tests/harness/eventually.ts';
+import { Replicator, readStatus, recopy, verify } from '../src/index.ts';
+import {
+  commit,
+  EXACTLY_ONCE,
+  fileOf,
+  nextOf,
+  numbers,
+  produce,
+  recordsIn,
+  startSide,
+  valuesIn,
+} from './two-clusters.ts';
+
+async function setUp(t: TestContext, more: Properties = {}) {
+  const [a, b] = await Promise.all([
+    startSide(t, { topics: ['t'], config: { 'message.max.bytes': 5e6 } }),
+    startSide(t),
+  ]);
+  const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers, {
+    'sync.group.offsets.enabled': 'true',
+    ...more,
+  });
+  const copied = (values: readonly string[], topic = 'A.t') =>
+    eventually(async () => assert.deepEqual(await valuesIn(b, topic), values));
+  const continuesAt = (value: string) => eventually(async () => assert.equal(await nextOf(b, 'g', 'A.t'), value));
+  const problems = async () => (await readStatus({ properties }))[0]!.problems.join('\n');
+  return { a, b, properties, copied, continuesAt, problems, start: () => Replicator.start({ properties }) };
+}
+
+test('a copy that is deleted while the flow is stopped is replicated again, and its groups skip nothing', async (t) => {
+  const { a, b, copied, continuesAt, start } = await setUp(t);
+  await produce(a, 't', numbers(0, 200));
+  await commit(a, 'g', 't', 80);
+  {
+    await using _ = await start();
+    await continuesAt('80');
+  }
+
+  await a.admin.deleteRecords({ topic: 't', partition: 0, before: 50 });
+  await b.admin.deleteTopics('A.t');
+  await using _ = await start();
+  await copied(numbers(50, 200));
+  await continuesAt('80');
+
+  await commit(a, 'g', 't', 60);
+  await continuesAt('60');
+});
+
+test('a checkpoint of a deleted topic is not committed for its successor', async (t) => {
+  const { a, b, copied, continuesAt, start } = await setUp(t);
+  await a.admin.createTopics({ name: 'other' });
+  await Promise.all([produce(a, 't', numbers(0, 20)), produce(a, 'other', numbers(0, 2))]);
+  await Promise.all([commit(a, 'g', 't', 10), commit(a, 'g', 'other', 0)]);
+  {
+    await using _ = await start();
+    await continuesAt('10');
+  }
+
+  await Promise.all([a.admin.deleteTopics('t'), b.admin.deleteTopics('A.t')]);
+  await a.admin.createTopics({ name: 't' });
+  await produce(a, 't', numbers(100, 130));
+  await using _ = await start();
+  await copied(numbers(100, 130));
+  // This commit shows that a round has run since the new copy was complete.
+  await commit(a, 'g', 'other', 1);
+  await eventually(async () => assert.equal(await nextOf(b, 'g', 'A.other'), '1'));
+  assert.equal(await nextOf(b, 'g', 'A.t'), undefined);
+});
+
+test('recopy replaces a copy while the flow runs, but not one that has more than its source unless it is forced', async (t) => {
+  const { a, b, properties, copied, continuesAt, start } = await setUp(t, EXACTLY_ONCE);
+  await produce(a, 't', numbers(0, 20));
+  await commit(a, 'g', 't', 15);
+  await using _ = await start();
+  await continuesAt('15');
+
+  await a.admin.deleteRecords({ topic: 't', partition: 0, before: 10 });
+  await assert.rejects(recopy({ properties }, ['t']), /records that the source no longer has.*--force/);
+  await assert.rejects(recopy({ properties }, ['A.t']), /does not replicate A\.t/);
+  assert.equal((await recopy({ properties, isDryRun: true, isForced: true }, ['t'])).topics[0]!.copied, 10);
+  assert.equal((await valuesIn(b, 'A.t')).length, 20);
+
+  await recopy({ properties, isForced: true }, ['t']);
+  await copied(numbers(10, 20));
+  await continuesAt('15');
+  assert.ok((await verify({ properties }))[0]!.isRight);
+});
+
+test('a truncation while the flow is stopped is found, and a partition without a leader stops no other', async (t) => {
+  const config = { 'unclean.leader.election.enable': true, 'min.insync.replicas': 1 };
+  await using a = await startCluster({ brokers: 2, topics: ['t'], config });
+  const [kafka, b] = await Promise.all([a.client(), startSide(t)]);
+  const [first, second] = a.partitionState('t', 0).replicas as [number, number];
+  await using admin = kafka.admin();
+  await admin.createTopics({ name: 'scratch', assignment: [[first]] });
+  const more = { 'emit.checkpoints.enabled': 'false', 'offset-syncs.topic.location': 'target' };
+  const properties = fileOf(a.bootstrapServers, b.broker.bootstrapServers, more);
+
+  await produce({ kafka }, 't', numbers(0, 3));
+  await a.stop(second);
+  await produce({ kafka }, 't', numbers(3, 6));
+  {
+    await using _ = await Replicator.start({ properties });
+    await eventually(async () => assert.equal((await valuesIn(b, 'A.t')).length, 6));
+  }
+
+  await a.kill(first);
+  await a.start(second);
+  await produce({ kafka }, 't', numbers(10, 15));
+  await using replicator = await Replicator.start({ properties });
+  await eventually(async () => assert.deepEqual(await valuesIn(b, 'A.t'), [...numbers(0, 6), ...numbers(10, 15)]));
+  assert.match((await valuesIn(b, 'mm2-gaps.A.internal')).join(), /"truncated","firstOffset":3,"lastOffset":5/);
+  const herder = replicator.herderOf({ source: 'A', target: 'B' })!;
+  await eventually(() =>
+    assert.match(herder.status('MirrorSourceConnector').tasks[0]!.trace!, /scratch-0 .* has no leader/),
+  );
+});
+
+for (const [name, more] of Object.entries({ 'at least once': {}, 'exactly once': EXACTLY_ONCE }))
+  test(`a rejected record stops only its partition, until the copy accepts it, ${name}`, async (t) => {
+    const { a, b, copied, problems, start } = await setUp(t, { 'sync.topic.configs.enabled': 'false', ...more });
+    await a.admin.createTopics({ name: 'other' });
+    await b.admin.createTopics({ name: 'A.t', configs: { 'max.message.bytes': 1000 } });
+    const values = [...numbers(0, 5), 'x'.repeat(2000), ...numbers(6, 10)];
+    for (const value of values) await produce(a, 't', [value]);
+
+    await using replicator = await start();
+    await eventually(async () => assert.match(await problems(), /rejects the batch at offset 5 of t-0/));
+    assert.match((await replicator.reasonNotReady())!, /offset 5 of t-0/);
+    await produce(a, 'other', ['1']);
+    await copied(['1'], 'A.other');
+    await copied(numbers(0, 5));
+
+    await b.admin.alterConfigs({ type: 'TOPIC', name: 'A.t', set: { 'max.message.bytes': 10_000 } });
+    await copied(values);
+    await eventually(async () => assert.equal(await problems(), ''));
+  });
+
+test('neither status nor verify calls a copy complete behind an open transaction', async (t) => {
+  const { a, properties, copied, start } = await setUp(t, EXACTLY_ONCE);
+  await produce(a, 't', numbers(0, 3));
+  await using producer = a.kafka.producer({ transactionalId: 'job' });
+  const transaction = await producer.beginTransaction();
+  await transaction.send({ topic: 't', value: 'never' });
+  await produce(a, 't', numbers(3, 8));
+  await using _ = await start();
+  await copied(numbers(0, 3));
+
+  const lagOf = async () => (await readStatus({ properties }))[0]!.topics[0]!.lag;
+  assert.equal(await lagOf(), 6);
+  assert.match((await verify({ properties }))[0]!.reason!, /open transaction at offset 3/);
+  await transaction.abort();
+  await eventually(async () =>
+    assert.deepEqual([await lagOf(), (await verify({ properties }))[0]!.verdict], [0, 'equal']),
+  );
+});
+
+test('verify finds a deleted key, a foreign record, and a group that would skip', async (t) => {
+  const { a, b, properties } = await setUp(t);
+  await a.admin.createPartitions({ topic: 't', total: 2 });
+  await a.admin.createTopics({ name: 'table', partitions: 2, configs: { 'cleanup.policy': 'compact' } });
+  await b.admin.createTopics([
+    { name: 'A.t', partitions: 2 },
+    { name: 'A.table', partitions: 2, configs: { 'cleanup.policy': 'compact' } },
+  ]);
+  const of = (partition: number, ...entries: string[]) =>
+    entries.map((entry) => ({ partition, key: entry[0]!, value: entry.slice(1) || null, timestamp: 1000 }));
+
+  await a.broker.produce('t', [...of(0, 'a1', 'b1', 'c1'), ...of(1, 'a1')]);
+  await b.broker.produce('A.t', [...of(0, 'a1', 'b1', 'c1'), ...of(1, 'a1', 'z9')]);
+  // In the second partition, compaction has already removed both the value and its tombstone from the source.
+  await a.broker.produce('table', [...of(0, 'a1', 'b1', 'b'), ...of(1, 'a1')]);
+  await b.broker.produce('A.table', [...of(0, 'a1', 'b1'), ...of(1, 'b1', 'a1')]);
+  await Promise.all([commit(a, 'g', 't', 1), commit(b, 'g', 'A.t', 2)]);
+
+  assert.deepEqual(
+    (await verify({ properties })).map(({ verdict, groups, isRight }) => [verdict, groups[0]?.problem, isRight]),
+    [
+      ['equal', 'skips', false],
+      ['different', undefined, false],
+      ['behind', undefined, false],
+      ['different', undefined, false],
+    ],
+  );
+});
+
+test("headers keep their bytes although the worker's header converter is the default one", async (t) => {
+  const { a, b, start } = await setUp(t, {
+    'B.header.converter': 'org.apache.kafka.connect.storage.SimpleHeaderConverter',
+  });
+  await a.broker.produce('t', [{ value: '1', headers: { text: 'plain' } }]);
+  await using _ = await start();
+  await eventually(async () => assert.deepEqual((await recordsIn(b, 'A.t'))[0]!.headers, [['text', 'plain']]));
+});
