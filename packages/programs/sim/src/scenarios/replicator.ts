@@ -2,6 +2,7 @@
  * Replicators copy a topic from one cluster to another. Meanwhile, replicators and the brokers of both clusters fail,
  * and the topic gets more partitions.
  */
+import { Drill } from '../workloads/drill.ts';
 import { COPY, Replication } from '../workloads/replication.ts';
 import { SERVICE_RECOVERY_MS, SESSION_MS } from '../workloads/service-workload.ts';
 import { causeFaults } from './faults.ts';
@@ -88,7 +89,32 @@ const superseded: Scenario<Replication> = {
   },
 };
 
-export const replicatorScenarios = [...withOneBroker, withThreeBrokers, superseded];
+const DRILLS = 2;
+
+const drills: Scenario<Drill> = {
+  name: 'replicator-drills',
+  remoteNodes: 3,
+  properties: {
+    ...SERVICE_BROKERS,
+    'log.cleaner.enable': 'true',
+    'log.cleaner.backoff.ms': '1000',
+    'log.cleaner.dedupe.buffer.size': '2097152',
+    'unclean.leader.election.interval.ms': '500',
+  },
+  workload: (simulation) => new Drill(simulation, simulation.seed % 2 === 1),
+  async disrupt({ simulation: { random }, workload }) {
+    for (let drill = 0; drill < DRILLS; drill++) {
+      await workload.work(workload.a);
+      if (random.int(2) === 0) await workload.electUncleanly();
+      if (random.int(2) === 0) await workload.verify();
+      await workload.leave(workload.a);
+      await workload.work(workload.b);
+      await workload.leave(workload.b);
+    }
+  },
+};
+
+export const replicatorScenarios = [...withOneBroker, withThreeBrokers, superseded, drills];
 
 export const replicatorSweeps = GUARANTEES.map(
   (isExactlyOnce): Sweep => ({

@@ -47,7 +47,7 @@ const MAX_PARTITIONS = 4;
 /** How long a replicator may take to discover a new partition and start handling it. */
 const DISCOVERY_MS = 1500;
 
-const FILE = {
+export const REPLICATION_FILE = {
   clusters: 'A, B',
   'A->B.enabled': 'true',
   'tasks.max': '2',
@@ -90,7 +90,7 @@ export class Replication implements ServiceWorkload {
     this.#isExactlyOnce = isExactlyOnce;
 
     this.#file = {
-      ...FILE,
+      ...REPLICATION_FILE,
       'A.bootstrap.servers': addressesOf(simulation.remoteNodes).join(),
       'B.bootstrap.servers': addressesOf(simulation.nodes).join(),
       'B.exactly.once.source.support': isExactlyOnce ? 'enabled' : 'disabled',
