@@ -26,11 +26,13 @@ export class Rejection {
     this.#producer = producer;
   }
 
-  /** Fails the task. The producer is closed at once, because it would otherwise write the later records. */
+  /** Fails the task. If it handles rejections, the producer is closed at once, so that no later record is written. */
   fail(record: SourceRecord, error: unknown, failure: unknown = error): void {
     if (this.#position !== undefined) return;
     this.#position = isRecordError(error) ? this.#task.onRejected?.(record, error as Error) : undefined;
-    this.#scope.fail(this.#position === undefined ? failure : new RetriableError(messageOf(error), { cause: error }));
+    if (this.#position === undefined) return this.#scope.fail(failure);
+
+    this.#scope.fail(new RetriableError(messageOf(error), { cause: error }));
     void this.#producer.close({ timeoutMs: 0 }).catch(() => {});
   }
 
