@@ -9,7 +9,7 @@
  *   --debian-packages DIR   the base of the images, from image/download-packages; default: the newest packages are downloaded
  *   --no-images       for a machine without Debian's apt
  */
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { PROGRAM } from '../pack/published.ts';
@@ -20,6 +20,16 @@ import { buildDownloads, type Downloads } from './downloads.ts';
 import { buildImages } from './image/build-images.ts';
 import { TARGETS, type Target, targetNamed } from './targets.ts';
 import { tryOut } from './trial.ts';
+
+if (process.argv.includes('--help')) {
+  console.log(
+    readFileSync(import.meta.filename, 'utf8')
+      .split('*/')[0]!
+      .replace(/^(\/\*| )\* ?/gm, '')
+      .trim(),
+  );
+  process.exit(0);
+}
 
 const { values } = parseArgs({
   options: {
