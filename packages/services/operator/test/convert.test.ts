@@ -65,7 +65,12 @@ ${LISTENERS}    config: {inter.broker.protocol.version: "3.7", num.partitions: 2
   const [kafka, brokers, controllers] = text.split('---\n').map((document) => parse(document));
   assert.deepEqual(kafka.spec.kafka.config, { 'num.partitions': 2 });
   assert.equal(kafka.spec.entityOperator.topicOperator.reconciliationIntervalMs, 60_000);
-  assert.deepEqual(brokers.metadata, { name: 'kafka', labels: { 'strimzi.io/cluster': 'shop' } });
+  assert.deepEqual(brokers.metadata, {
+    name: 'kafka',
+    labels: { 'strimzi.io/cluster': 'shop' },
+    annotations: { 'strimzi.io/next-node-ids': '[0-2]' },
+  });
+  assert.equal(controllers.metadata.annotations['strimzi.io/next-node-ids'], '[3-3]');
   assert.deepEqual(brokers.spec, {
     roles: ['broker'],
     replicas: 3,
@@ -75,6 +80,24 @@ ${LISTENERS}    config: {inter.broker.protocol.version: "3.7", num.partitions: 2
   assert.match(text, /# Our ensemble/);
   assert.match(text, /# One for each zone\n {2}replicas: 3/);
   assert.match(decisions.join('\n'), /^KRaft controllers replace ZooKeeper.*do not apply it[^\n]*$/);
+});
+
+test('two clusters in one namespace get different pools', () => {
+  const nodes = '    replicas: 1\n    storage: {type: ephemeral}\n';
+  const kafka = (name: string) => `${head('Kafka', name)}spec:\n  kafka:\n${nodes}${LISTENERS}  zookeeper:\n${nodes}`;
+  const { text, decisions } = converted(kafka('a'), kafka('b'));
+  assert.deepEqual(
+    text.split('---\n').map((document) => parse(document).metadata.name),
+    ['a', 'kafka-a', 'controller-a', 'b', 'kafka-b', 'controller-b'],
+  );
+  assert.match(decisions[0]!, /changes the names of pods and PVCs/);
+});
+
+test('topic configurations that Kafka 4 lacks are removed or named', () => {
+  const config = '{message.format.version: "2.8", message.timestamp.difference.max.ms: 1}';
+  const { text, decisions } = converted(`${head('KafkaTopic')}spec:\n  config: ${config}\n`);
+  assert.doesNotMatch(text, /format/);
+  assert.match(decisions.join(), /no topic configuration message\.timestamp\.difference\.max\.ms/);
 });
 
 test('the resources of a Kafka move to those of its pools that have none, also in another file', () => {

@@ -15,6 +15,7 @@ import { KAFKA, POOL } from '../src/core/cluster/resources.ts';
 import { CONFIG_MAP, POD, POD_SET, PVC, SECRET } from '../src/core/kinds.ts';
 import { referenceTo } from '../src/core/ownership.ts';
 import { secretData, secretText } from '../src/core/secrets.ts';
+import { TOPIC, type TopicResource } from '../src/core/topic/resource.ts';
 import { Pki } from '../src/host/pki.ts';
 import { INSTALLATION, PLAIN, World } from './simulator/world.ts';
 
@@ -54,6 +55,31 @@ test('plan says what a change restarts, what it does not, and what is refused', 
   assert.match(`${code} ${text}`, /^1 Rejected: The PVC data-c-a-0 cannot shrink/);
 });
 
+test('plan names the changes of a topic, and a pool that is taken', async (t) => {
+  const world = await World.withCluster(t, {}, { replicas: 1 }, { killsOperator: false });
+  const { metadata, spec } = world.find(POOL, 'a')!;
+  const of = (kind: string, name: string, spec: object) => {
+    return { apiVersion: KAFKA.apiVersion, kind, metadata: { name, namespace: metadata.namespace! }, spec };
+  };
+  const topic = (fields: object) => of('KafkaTopic', 't', { partitions: 6, config: { 'retention.ms': -1 }, ...fields });
+  const live = await world.api.create(TOPIC, topic({}) as TopicResource);
+  await world.api.replace(TOPIC, { ...live, status: { conditions: [{ type: 'Ready', status: 'True' }] } }, 'status');
+  const stolen = { ...world.find(POOL, 'a'), metadata: { ...metadata, labels: { 'strimzi.io/cluster': 'other' } } };
+  const deleting = of('KafkaNodePool', 'a', { ...spec, storage: { ...spec!.storage, deleteClaim: true } });
+
+  for (const [expected, ...resources] of [
+    [/^0 $/, topic({})],
+    [/^1 .*cannot remove partitions/, topic({ partitions: 3 })],
+    [/^0 Change retention\.ms from -1 to 1000\. This can delete records/, topic({ config: { 'retention.ms': 1000 } })],
+    [/^1 .*Invalid value 7d/, topic({ config: { 'retention.ms': '7d' } })],
+    [/^1 .*Did you mean retention\.ms/, topic({ config: { 'retension.ms': 1 } })],
+    [/^1 .*more than once/, topic({}), topic({})],
+    [/^1 .*belongs to the Kafka c/, stolen],
+    [/^0 From now on, delete the PVCs/, { ...deleting, metadata }],
+  ] as const)
+    assert.match((await planned(world, ...resources)).join(' '), expected);
+});
+
 test('plan says what to do about files that the API server has not checked', async (t) => {
   const world = new World(t);
   const metadata = { name: 'c', labels: { 'strimzi.io/cluster': 'c' } };
@@ -73,7 +99,7 @@ test('plan says what to do about files that the API server has not checked', asy
       kafka,
       of('KafkaNodePool', pool, 'kafka.strimzi.io/v1beta2'),
     ],
-    [/^1 .*no kind KafkaMirrorMaker.*KafkaMirrorMaker2/, of('KafkaMirrorMaker', {})],
+    [/^1 .*removed MirrorMaker 1.*KafkaMirrorMaker2/, of('KafkaMirrorMaker', {})],
     [/^1 .*spec\.kafka\.listeners is required/, of('Kafka', { kafka: {} })],
     [/^1 .*spec\.target is required/s, of('KafkaMirrorMaker2', {})],
     [/^1 .*spec\.partitions must be >= 1/, of('KafkaTopic', { partitions: 0 })],

@@ -2,7 +2,6 @@
  * `skarab operator plan FILE…`: compares the resources in the files with what is running in the Kubernetes cluster. It
  * only reads, and needs no access to Secrets or to Kafka.
  */
-import { readFile } from 'node:fs/promises';
 import { StateError, ZERO_UUID } from '@skarab/base';
 import { CLUSTER_STATE_KEY } from '../core/cluster/cluster-state.ts';
 import { Names } from '../core/cluster/names.ts';
@@ -17,7 +16,8 @@ import { type DataObject, type Kind, type KubeObject, labelOf, type Resource } f
 import { belongingTo, CLUSTER_LABEL } from '../core/ownership.ts';
 import type { CommandContext } from './command.ts';
 import { crdViolations } from './crd-validation.ts';
-import { parseResources } from './manifests.ts';
+import { parseResources, readFiles } from './manifests.ts';
+import { planResource } from './resource-plan.ts';
 import { formatRejection, isRejection, validateResource } from './validate.ts';
 
 /** Prints the plan. Resolves with exit code 1 if the operator would reject any of the resources. */
@@ -26,8 +26,8 @@ export async function plan(context: CommandContext): Promise<number> {
   if (operands.length === 0)
     throw new StateError('name the files with the resources; /dev/stdin reads those of kubectl get -o yaml');
 
-  const files = operands.map(async (path) => parseResources(await readFile(path, 'utf8'), path));
-  const given = (await Promise.all(files)).flat().map((resource) => {
+  const files = [...(await readFiles(operands))].flatMap(([path, text]) => parseResources(text, path));
+  const given = files.map((resource) => {
     return { ...resource, metadata: { namespace: installation.namespace, ...resource.metadata } };
   });
   if (given.length === 0) throw new StateError('these files have no resource of kafka.strimzi.io or skarab.io');
@@ -35,6 +35,11 @@ export async function plan(context: CommandContext): Promise<number> {
   const reports: { resource: string; isRejected: boolean; lines: readonly string[] }[] = [];
   const report = (resource: string, lines: readonly string[]): void =>
     void reports.push({ resource, isRejected: lines.some(isRejection), lines });
+
+  const titleOf = ({ kind, metadata }: Resource): string => `${kind} ${metadata.namespace}/${metadata.name}`;
+  for (const [title, same] of Map.groupBy(given, titleOf))
+    if (same.length > 1)
+      report(title, ['Rejected: The files define it more than once, and only the last would count.']);
 
   const clusterOf = (one: Resource) =>
     `${one.metadata.namespace}/${one.kind === KAFKA.kind ? one.metadata.name : labelOf(one, CLUSTER_LABEL)}`;
@@ -48,15 +53,18 @@ export async function plan(context: CommandContext): Promise<number> {
 
   for (const resource of given.filter((one) => !isOfCluster(one))) {
     const lines = validateResource(resource);
-    if (lines.length > 0) report(`${resource.kind} ${resource.metadata.namespace}/${resource.metadata.name}`, lines);
+    if (!lines.some(isRejection)) lines.push(...(await planResource(resource, context.api)));
+    if (lines.length > 0) report(titleOf(resource), lines);
   }
 
   if (options.json) print(JSON.stringify(reports));
   else
     for (const { resource, lines } of reports) {
       print(`${resource}:`);
-      for (const line of lines.length === 0 ? ['Nothing changes.'] : lines) print(`  ${line}`);
+      const isUnchanged = lines.every((line) => line.startsWith('Warning: '));
+      for (const line of isUnchanged ? [...lines, 'Nothing changes.'] : lines) print(`  ${line}`);
     }
+  if (!options.json && reports.length === 0) print('Nothing changes.');
   return reports.some(({ isRejected }) => isRejected) ? 1 : 0;
 }
 
@@ -76,6 +84,13 @@ async function planCluster(
     return items.filter((object) => labelOf(object, CLUSTER_LABEL) === cluster);
   };
   const [running, runningPools] = [await api.get(KAFKA, namespace, cluster), await list(POOL)];
+
+  for (const { metadata } of given.filter(({ kind }) => kind === POOL.kind)) {
+    const pool = (await api.serves(POOL)) ? await api.get(POOL, namespace, metadata.name) : undefined;
+    const owner = (pool && labelOf(pool, CLUSTER_LABEL)) ?? cluster;
+    if (owner !== cluster)
+      throw new InvalidResourceError(`The pool ${metadata.name} belongs to the Kafka ${owner}. Choose another name.`);
+  }
 
   const applied = <Type extends Resource>(kind: Kind<Type>, existing: readonly Type[]): Type[] => {
     const byName = new Map<string, Resource>(existing.map((one) => [one.metadata.name, one]));

@@ -1,6 +1,8 @@
 /**
  * The offline validation of `plan` and `convert`: checks resources without access to their cluster or their Secrets.
  */
+import { ConfigError } from '@skarab/base';
+import { misspelledName, topicConfigDef } from '@skarab/config';
 import { SERVED_KINDS } from '../chart.ts';
 import { KAFKA, type KafkaResource, POOL, type PoolResource } from '../core/cluster/resources.ts';
 import { buildClusterSpec } from '../core/cluster/spec/cluster-spec.ts';
@@ -29,13 +31,30 @@ function validateWorkload(workload: Workload): readonly Notice[] {
   return workload.warnings;
 }
 
+/** Finds the names and values that every broker would reject. */
+function checkTopicConfigs(configs: Readonly<Record<string, string>>): undefined {
+  const names = topicConfigDef.keys.map(({ name }) => name);
+  for (const name of Object.keys(configs).filter((one) => !names.includes(one))) {
+    const meant = misspelledName(name, names);
+    throw new InvalidResourceError(
+      `Kafka 4 has no topic configuration ${name}.${meant ? ` Did you mean ${meant}?` : ''}`,
+    );
+  }
+
+  try {
+    topicConfigDef.parse(new Map(Object.entries(configs)));
+  } catch (error) {
+    throw error instanceof ConfigError ? new InvalidResourceError(error.message) : error;
+  }
+}
+
 /**
  * The value checks of each kind. A check returns its warnings.
  *
  * @throws InvalidResourceError
  */
 const CHECKS: Readonly<Record<string, (resource: never) => readonly Notice[] | undefined>> = {
-  KafkaTopic: ({ spec }: TopicResource) => void toConfigStrings(spec?.config),
+  KafkaTopic: ({ spec }: TopicResource) => checkTopicConfigs(toConfigStrings(spec?.config)),
   KafkaUser: ({ metadata, spec }: UserResource) => void buildAclBindings(metadata.name, spec?.authorization?.acls),
   KafkaConnector: ({ metadata, spec }: ConnectorResource) => void buildConnector(metadata.name, spec),
   KafkaConnect: (resource: ConnectResource) =>
@@ -58,6 +77,8 @@ export function formatRejection(error: unknown): string[] {
 /** Validates a resource, and returns one report line for each error and each warning. */
 export function validateResource(resource: Resource): string[] {
   const served = SERVED_KINDS.find(({ kind }) => kind.kind === resource.kind);
+  if (resource.kind === 'KafkaMirrorMaker')
+    return ['Rejected: Kafka 4 has removed MirrorMaker 1. Replace this resource with a KafkaMirrorMaker2.'];
   if (served === undefined)
     return [
       `Rejected: There is no kind ${resource.kind}. Use ${SERVED_KINDS.map(({ kind }) => kind.kind).join(', ')}.`,

@@ -126,8 +126,12 @@ export function belongingTo(owner: KubeObject, objects: readonly KubeObject[]): 
 /** @throws InvalidResourceError if the object does not belong to `owner`. */
 export function checkOwner(object: KubeObject, owner: KubeObject): void {
   if (belongsTo(object, owner)) return;
-  const restore = ownerOf(object) === undefined ? ' If it is from a backup, restore its labels too.' : '';
-  const message = `The ${object.kind} ${object.metadata.name} exists and does not belong to this ${owner.kind}.${restore} To keep both, give the ${owner.kind} another name.`;
+  const holder = ownerOf(object) ?? object.metadata.ownerReferences?.[0];
+  const whose = holder
+    ? `It belongs to the ${holder.kind} ${holder.name}.`
+    : 'If it is from a backup, restore its labels too.';
+  // Renaming a resource that is in use deletes it, and creates an empty one.
+  const message = `The ${object.kind} ${object.metadata.name} exists and does not belong to this ${owner.kind}. ${whose} To keep both, rename the one that is not in use yet.`;
   throw new InvalidResourceError(message, 'ObjectNotOwned');
 }
 

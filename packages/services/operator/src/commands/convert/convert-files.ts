@@ -9,7 +9,7 @@ import type { Installation } from '../../core/installation.ts';
 import { parseResources } from '../manifests.ts';
 import { isRejection, validateAll } from '../validate.ts';
 import type { Conversion } from './conversion.ts';
-import { convertKafka, convertPool } from './kafka.ts';
+import { convertKafka, convertPool, convertTopic } from './kafka.ts';
 import { ManifestFile, OLD_API_VERSION } from './manifest-file.ts';
 import { convertBridge, convertConnect, convertConnector, convertMirrorMaker } from './services.ts';
 import type { YamlMap } from './yaml-map.ts';
@@ -17,6 +17,7 @@ import type { YamlMap } from './yaml-map.ts';
 const CONVERTERS: Readonly<Record<string, (conversion: Conversion) => void>> = {
   Kafka: convertKafka,
   KafkaNodePool: convertPool,
+  KafkaTopic: convertTopic,
   KafkaConnect: convertConnect,
   KafkaConnector: convertConnector,
   KafkaMirrorMaker2: convertMirrorMaker,

@@ -1,22 +1,9 @@
 /** `skarab operator convert PATH…`: rewrites v1beta2 manifests to v1. It needs no Kubernetes cluster. */
-import { glob, readFile, stat, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { writeFile } from 'node:fs/promises';
 import { StateError } from '@skarab/base';
 import type { CommandContext } from '../command.ts';
+import { readFiles } from '../manifests.ts';
 import { type ConvertedFile, convertFiles } from './convert-files.ts';
-
-async function readFiles(operands: readonly string[]): Promise<Map<string, string>> {
-  const texts = new Map<string, string>();
-  for (const operand of operands) {
-    const isDirectory = (await stat(operand)).isDirectory();
-    const names = isDirectory ? await Array.fromAsync(glob('**/*.{yaml,yml}', { cwd: operand })) : [];
-    for (const path of isDirectory ? names.sort().map((name) => join(operand, name)) : [operand]) {
-      const text = await readFile(path, 'utf8');
-      if (!isDirectory || text.includes('kafka.strimzi.io')) texts.set(path, text);
-    }
-  }
-  return texts;
-}
 
 /** Resolves with exit code 1 if anything needs a decision. */
 export async function convert(context: CommandContext): Promise<number> {

@@ -1,4 +1,4 @@
-/** Converts a Kafka and a KafkaNodePool. In v1, the nodes of a cluster are always described by node pools. */
+/** Converts a Kafka, a KafkaNodePool and a KafkaTopic. In v1, the nodes of a cluster are always described by node pools. */
 import { KAFKA } from '../../core/cluster/resources.ts';
 import { CLUSTER_LABEL } from '../../core/ownership.ts';
 import { type Conversion, removeObsolete } from './conversion.ts';
@@ -16,9 +16,10 @@ const OBSOLETE = [
   'entityOperator.userOperator.zookeeperSessionTimeoutSeconds',
 ];
 const REMOVED_CONFIGS = ['inter.broker.protocol.version', 'log.message.format.version'];
+const REMOVED_TOPIC_CONFIGS = ['message.format.version', 'message.downconversion.enable'];
 
 export function convertKafka(conversion: Conversion): void {
-  const { spec, changed } = conversion;
+  const { spec } = conversion;
   removeObsolete(conversion, OBSOLETE);
   for (const name of ['topicOperator', 'userOperator']) {
     const operator = spec.map(`entityOperator.${name}`);
@@ -28,10 +29,18 @@ export function convertKafka(conversion: Conversion): void {
 
   const kafka = spec.map('kafka');
   if (kafka === undefined) return;
-  for (const name of REMOVED_CONFIGS)
-    if (kafka.map('config')?.node.delete(name)) changed(`${name} was removed, because Kafka 4 does not have it.`);
+  removeConfigs(conversion, kafka, REMOVED_CONFIGS);
   reportRemovedSecurity(conversion, kafka);
   convertNodes(conversion, kafka);
+}
+
+export function convertTopic(conversion: Conversion): void {
+  removeConfigs(conversion, conversion.spec, REMOVED_TOPIC_CONFIGS);
+}
+
+function removeConfigs({ changed }: Conversion, owner: YamlMap, names: readonly string[]): void {
+  for (const name of names)
+    if (owner.map('config')?.node.delete(name)) changed(`${name} was removed, because Kafka 4 does not have it.`);
 }
 
 /** The fields stay in the manifest, so that the API server rejects it until the user has replaced them. */
@@ -62,19 +71,24 @@ function convertNodes(conversion: Conversion, kafka: YamlMap): void {
   const pools = findNearest(
     (one) => one.string('kind') === 'KafkaNodePool' && one.map('metadata.labels')?.string(CLUSTER_LABEL) === name,
   );
+  const brokers = Number(kafka.string('replicas'));
   // Strimzi needed the annotation for as long as it supported ZooKeeper.
   if (isEnabled('node-pools') || (zookeeper === undefined && pools.length > 0))
     useExistingPools(conversion, kafka, pools);
   // A partial resource, such as a Kustomize patch, must not get pools of its own.
   else if (!['listeners', 'replicas', 'storage'].every((field) => kafka.has(field))) return;
-  else if (zookeeper !== undefined) addPool(conversion, 'kafka', ['broker'], kafka);
+  else if (zookeeper !== undefined) addPool(conversion, ['broker'], kafka, 0);
   else {
-    addPool(conversion, 'kafka', ['controller', 'broker'], kafka);
+    addPool(conversion, ['controller', 'broker'], kafka);
     decide('These files have no node pool for this cluster. If it has one elsewhere, remove the new pool.');
   }
 
   if (zookeeper === undefined) return;
-  addPool(conversion, 'controller', ['controller'], zookeeper);
+  addPool(conversion, ['controller'], zookeeper, brokers);
+  if (kafka.has('template') || zookeeper.has('template'))
+    decide(
+      "The controllers get spec.kafka.template, with any affinity, and not ZooKeeper's template. Give their pool a template if they need another one.",
+    );
   spec.delete('zookeeper');
   decide(
     'KRaft controllers replace ZooKeeper in this manifest, which suits a new cluster. If the cluster is running, do not apply it: migrate to KRaft with Strimzi 0.45 first, and convert the result.',
@@ -85,7 +99,9 @@ function useExistingPools(conversion: Conversion, kafka: YamlMap, pools: readonl
   removeObsolete(conversion, ['kafka.replicas', 'kafka.storage']);
   if (!kafka.has('resources')) return;
   if (pools.length === 0) {
-    conversion.decide('spec.kafka.resources must move to the node pools. Convert their files together with this one.');
+    conversion.decide(
+      'spec.kafka.resources must move to the node pools, which are not in these files. Move it there by hand.',
+    );
     return;
   }
 
@@ -94,25 +110,38 @@ function useExistingPools(conversion: Conversion, kafka: YamlMap, pools: readonl
   conversion.changed('spec.kafka.resources has moved to each node pool that had none.');
 }
 
-/** The pool `kafka` keeps the names that the pods and PVCs of brokers have without node pools. */
-function addPool(
-  { resource, add, changed }: Conversion,
-  name: string,
-  roles: readonly string[],
-  source: YamlMap,
-): void {
+/**
+ * The pool `kafka` keeps the names that the pods and PVCs of brokers have without node pools. `firstId` keeps their
+ * IDs, to which the settings of listeners refer.
+ */
+function addPool(conversion: Conversion, roles: readonly string[], source: YamlMap, firstId?: number): void {
+  const { resource, findNearest, add, changed, decide } = conversion;
   const owner = resource.ensureMap('metadata');
+  const cluster = owner.string('name');
+  const isBroker = roles.includes('broker');
+  const isShared =
+    findNearest((one) => one.string('kind') === 'Kafka' && one.map('metadata')?.string('name') !== cluster).length > 0;
+  const name = `${isBroker ? 'kafka' : 'controller'}${isShared ? `-${cluster}` : ''}`;
+
   const pool = new YamlMap().set('apiVersion', KAFKA.apiVersion).set('kind', 'KafkaNodePool');
   const metadata = pool.ensureMap('metadata').set('name', name);
   owner.clone().move('namespace', metadata);
   owner.clone().move('name', metadata.ensureMap('labels'), CLUSTER_LABEL);
+  const replicas = Number(source.string('replicas'));
+  if (firstId !== undefined && firstId + replicas > 0)
+    metadata.ensureMap('annotations').set('strimzi.io/next-node-ids', `[${firstId}-${firstId + replicas - 1}]`);
 
   const spec = pool.ensureMap('spec').set('roles', roles);
   for (const field of ['replicas', 'resources', 'storage']) source.move(field, spec);
   add(pool);
   changed(
-    `The new KafkaNodePool ${name} has the replicas, resources and storage of ${roles.includes('broker') ? 'spec.kafka' : 'spec.zookeeper'}.`,
+    `The new KafkaNodePool ${name} has the replicas, resources and storage of spec.${isBroker ? 'kafka' : 'zookeeper'}. No other Kafka in the namespace may have a pool of that name.`,
   );
+  if (isShared && isBroker)
+    decide(
+      `The pool is named ${name}, because the namespace has several Kafkas. That changes the names of pods and PVCs.`,
+    );
+  convertPool({ ...conversion, spec });
 }
 
 export function convertPool({ spec, decide }: Conversion): void {

@@ -35,12 +35,18 @@ export function planChanges(
       ? [`Take the cluster ${known.clusterId} over from Strimzi, with its volumes and CAs.`]
       : []),
     ...changed.map((name) => `${name in now ? `Set ${name} to ${now[name]}` : `Remove ${name}`}, without a restart.`),
+    ...[...spec.pools]
+      .filter(([name, pool]) => deletesClaims(pool) && deletesClaims(before?.pools.get(name)) === false)
+      .map(([name]) => `From now on, delete the PVCs of the pool ${name} with their nodes, or with the Kafka.`),
     ...view.clusterState.nodes.flatMap((node) => nodePlan(view, node)),
     ...(isRaised
       ? [`Raise the metadataVersion to ${metadataVersionOf(spec.metadataLevel)}. This cannot be undone.`]
       : []),
   ];
 }
+
+const deletesClaims = (pool: ReturnType<ClusterSpec['pools']['get']>): boolean | undefined =>
+  pool?.volumes.some(({ storage }) => storage.deleteClaim === true);
 
 function nodePlan(view: ClusterView, node: NodeState): string[] {
   const { spec, observed } = view;

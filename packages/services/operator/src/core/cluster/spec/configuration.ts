@@ -86,7 +86,7 @@ function checkName(name: string, warnings: Notice[]): void {
   const names = brokerConfigDef.keys.map((key) => key.name);
   const meant = names.find((one) => one === `log.${name}`) ?? misspelledName(name, names);
   if (meant === undefined) return;
-  const message = `Kafka has no configuration ${name}. Did you mean ${meant}?`;
+  const message = `Kafka has no configuration ${name}. Did you mean ${meant}?${/\.(ms|minutes|hours)$/.test(meant) ? ' Mind its unit.' : ''}`;
   if (/^log\.(local\.)?(retention|cleanup)\./.test(meant))
     throw new InvalidResourceError(message, 'InvalidConfigurationException');
   warnings.push({ reason: 'IgnoredConfiguration', message });

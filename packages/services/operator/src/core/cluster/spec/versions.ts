@@ -28,7 +28,7 @@ export function resolveMetadataLevel(
   const release = /^(4\.\d+)\.\d+$/.exec(version)?.[1];
   if (release === undefined || !(release in RELEASES))
     throw new InvalidResourceError(
-      `The version ${version} is not supported. Set spec.kafka.version to ${KAFKA_VERSION}.`,
+      `The version ${version} is not supported. Set spec.kafka.version to ${KAFKA_VERSION}; if Strimzi runs the cluster, upgrade it with Strimzi first.`,
     );
   if (!KAFKA_VERSION.startsWith(release))
     warnings.push({ reason: 'KafkaVersion', message: `The nodes run Kafka ${KAFKA_VERSION}, and not ${version}.` });
