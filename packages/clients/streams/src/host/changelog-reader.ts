@@ -22,7 +22,7 @@
  */
 import { TimeSlice } from '@skarab/base';
 import type { Cluster, ConsumerOptions } from '@skarab/client';
-import { type AssignedPartition, nameOf, PartitionReader } from '@skarab/client/parts';
+import { type AssignedPartition, nameOf, PartitionReader } from '@skarab/client/internal';
 import { changelogApplier } from '../core/state/changelog-applier.ts';
 import { sourceFilter } from '../core/task/source-filter.ts';
 import type { InputRecord, TaskEvent } from '../core/task/task-ports.ts';

@@ -4,7 +4,7 @@
  */
 import { ExponentialBackoff, ZERO_UUID } from '@skarab/base';
 import type { GroupMetadata, OffsetToCommit, TopicPartition } from '@skarab/client';
-import { type ClientContext, type CommittedPosition, ConsumeLoop, GroupOffsets } from '@skarab/client/parts';
+import { type ClientContext, type CommittedPosition, ConsumeLoop, GroupOffsets } from '@skarab/client/internal';
 import { type Call, CoordinatorChannel, CoordinatorType } from '@skarab/connections';
 import type { AssignedTask } from '../core/runtime/assignment.ts';
 import { type MemberDescription, StreamsMember } from '../core/runtime/streams-member.ts';

@@ -15,7 +15,7 @@
  * A task that changes between active and standby is closed and reopened, which drops its caches.
  */
 import { sleep } from '@skarab/base';
-import { nameOf } from '@skarab/client/parts';
+import { nameOf } from '@skarab/client/internal';
 import { type AssignedTask, taskName } from '../core/runtime/assignment.ts';
 import type { TaskOffset } from '../core/task/task-ports.ts';
 import type { Subtopology } from '../core/topology/plan.ts';

@@ -1,6 +1,6 @@
 /** Finds the start offsets of the active tasks' input partitions, and fetches their records. */
 import { ClientError, type Cluster, type ConsumerOptions, type TopicPartition } from '@skarab/client';
-import { type AssignedPartition, nameOf, PartitionReader } from '@skarab/client/parts';
+import { type AssignedPartition, nameOf, PartitionReader } from '@skarab/client/internal';
 import type { StreamsSettings } from './streams-settings.ts';
 
 /** An input partition with the offset at which the task starts, and its current end offset. */

@@ -1,5 +1,5 @@
 /** The components and callbacks that all tasks of a member share. */
-import type { ClientContext } from '@skarab/client/parts';
+import type { ClientContext } from '@skarab/client/internal';
 import type { Plan } from '../core/topology/plan.ts';
 import type { ChangelogReader } from './changelog-reader.ts';
 import type { GroupSession } from './group-session.ts';

@@ -4,7 +4,7 @@
 import { join } from 'node:path';
 import { KafkaError, StorageError, withDeadline } from '@skarab/base';
 import type { ClientMetric, Cluster, ConsumerOptions, ProducerOptions } from '@skarab/client';
-import { type ClientContext, KeepAlive } from '@skarab/client/parts';
+import { type ClientContext, KeepAlive } from '@skarab/client/internal';
 import { heartbeatTopology } from '../core/runtime/heartbeat-topology.ts';
 import type { Plan } from '../core/topology/plan.ts';
 import type { Engine } from '../engines/engine.ts';

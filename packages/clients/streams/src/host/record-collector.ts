@@ -15,7 +15,7 @@ import {
   type Producer,
   type ProducerOptions,
 } from '@skarab/client';
-import { type RecordDelivery, sizeOf } from '@skarab/client/parts';
+import { type RecordDelivery, sizeOf } from '@skarab/client/internal';
 import type { OutgoingRecord } from '../core/task/task-ports.ts';
 import type { GroupSession } from './group-session.ts';
 import { causedError, type RejectedRecords } from './rejected-records.ts';

@@ -4,7 +4,7 @@
  */
 import type { Clock, Timer } from '@skarab/base';
 import { type Admin, type Cluster, createAdmin, type OffsetToCommit } from '@skarab/client';
-import { nameOf } from '@skarab/client/parts';
+import { nameOf } from '@skarab/client/internal';
 import type { MemberDependencies } from './member-dependencies.ts';
 
 const TIMEOUT_MS = 5000;

@@ -1,7 +1,7 @@
 /** The options of `startStreams`, and their validation. */
 import { ConfigError, reasonInvalidTopicName } from '@skarab/base';
 import type { ConsumerOptions, ProducerOptions } from '@skarab/client';
-import { checkNames } from '@skarab/client/parts';
+import { checkNames } from '@skarab/client/internal';
 import { resolveSettings } from '@skarab/config/settings';
 import type { ErrorHandler } from '../core/task/task-ports.ts';
 import type { StreamsEvent } from './streams-events.ts';

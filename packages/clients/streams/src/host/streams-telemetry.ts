@@ -4,7 +4,7 @@
  */
 import { channel } from 'node:diagnostics_channel';
 import type { Logger } from '@skarab/base';
-import type { ClientContext } from '@skarab/client/parts';
+import type { ClientContext } from '@skarab/client/internal';
 import type { Counter, Summary } from '@skarab/telemetry';
 import type { DropReason } from '../core/task/task-ports.ts';
 import type { StreamsEvent } from './streams-events.ts';

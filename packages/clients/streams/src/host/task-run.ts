@@ -3,7 +3,7 @@
  * closed or a transaction is aborted.
  */
 import type { OffsetToCommit } from '@skarab/client';
-import type { AssignedPartition } from '@skarab/client/parts';
+import type { AssignedPartition } from '@skarab/client/internal';
 import { taskName } from '../core/runtime/assignment.ts';
 import { StreamsError } from '../core/streams-error.ts';
 import { Task } from '../core/task/task.ts';

@@ -4,7 +4,7 @@
  */
 import { mapSliced, ZERO_UUID } from '@skarab/base';
 import type { TopicDescription } from '@skarab/client';
-import { nameOf } from '@skarab/client/parts';
+import { nameOf } from '@skarab/client/internal';
 import type { GroupRow } from '../api/groups.ts';
 import type { Sample } from '../api/health.ts';
 import { type ClusterView, onlinePartitions } from './cluster-view.ts';

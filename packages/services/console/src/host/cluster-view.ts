@@ -3,7 +3,7 @@
  */
 import type { Clock } from '@skarab/base';
 import type { Admin, Kafka, OffsetSpec, Producer, TopicDescription, TopicPartition } from '@skarab/client';
-import { nameOf } from '@skarab/client/parts';
+import { nameOf } from '@skarab/client/internal';
 import type { CallerClient } from '@skarab/service/callers';
 import { ConsoleError, partialResults, unlessKafkaError } from './console-error.ts';
 

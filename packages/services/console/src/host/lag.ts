@@ -1,7 +1,7 @@
 /** Computes consumer group lag, both in offsets and in time. */
 import { getOrInsert } from '@skarab/base';
 import type { GroupListing, TopicPartition } from '@skarab/client';
-import { nameOf } from '@skarab/client/parts';
+import { nameOf } from '@skarab/client/internal';
 import type { GroupKind } from '../api/groups.ts';
 import { LogScanner } from '../records/log-scanner.ts';
 import type { ClusterView } from './cluster-view.ts';

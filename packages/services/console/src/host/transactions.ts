@@ -1,6 +1,6 @@
 /** Finds hanging transactions, as kafka-transactions.sh does. */
 import type { TopicPartition } from '@skarab/client';
-import { nameOf } from '@skarab/client/parts';
+import { nameOf } from '@skarab/client/internal';
 import { allEnds, allTopics } from './cluster-lag.ts';
 import { type ClusterView, onlinePartitions } from './cluster-view.ts';
 import { partialResults } from './console-error.ts';

@@ -4,7 +4,7 @@
  */
 import { reasonInvalidTopicName } from '@skarab/base';
 import type { ConsumerHeader, ConsumerRecord, RecordMetadata } from '@skarab/client';
-import { nameOf } from '@skarab/client/parts';
+import { nameOf } from '@skarab/client/internal';
 import type { RedriveTarget } from '../api/records.ts';
 import { originalHeaders, sourceOf } from '../core/dead-letter.ts';
 import type { Masks } from '../core/masks.ts';

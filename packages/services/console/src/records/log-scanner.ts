@@ -3,7 +3,7 @@
  */
 import { type Clock, KafkaError, TimeSlice } from '@skarab/base';
 import type { ConsumerOptions, ConsumerRecord, Kafka } from '@skarab/client';
-import { type AssignedPartition, nameOf, PartitionReader } from '@skarab/client/parts';
+import { type AssignedPartition, nameOf, PartitionReader } from '@skarab/client/internal';
 import type { Range } from '../core/record-page.ts';
 
 const RECORDS_PER_STEP = 200;

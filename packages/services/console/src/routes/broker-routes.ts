@@ -1,6 +1,6 @@
 /** The routes for brokers and their disks, the quorum, and tiered storage. */
 import type { ConfigEntry } from '@skarab/client';
-import { nameOf } from '@skarab/client/parts';
+import { nameOf } from '@skarab/client/internal';
 import type { Route } from '@skarab/http';
 import type { BrokerRow, Brokers, Disk, Quorum, QuorumMember, TieredTopic } from '../api/cluster.ts';
 import type { Config, Page } from '../api/common.ts';

@@ -7,7 +7,7 @@ import type {
   StreamsTasks,
   TopicPartition,
 } from '@skarab/client';
-import { nameOf } from '@skarab/client/parts';
+import { nameOf } from '@skarab/client/internal';
 import type { Route } from '@skarab/http';
 import { COUNT, integer, maybe, object, orDigits, type QueryOf } from '@skarab/http/api';
 import * as v from 'valibot';

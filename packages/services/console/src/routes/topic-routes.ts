@@ -1,6 +1,6 @@
 /** The topic routes. The topic list fetches details from Kafka only for the topics on the current page. */
 import type { ConfigEntry, TopicDescription } from '@skarab/client';
-import { nameOf } from '@skarab/client/parts';
+import { nameOf } from '@skarab/client/internal';
 import type { Route } from '@skarab/http';
 import { integer, mapOf, maybe, object } from '@skarab/http/api';
 import * as v from 'valibot';

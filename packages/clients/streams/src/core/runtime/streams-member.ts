@@ -7,7 +7,7 @@
  * Source: KIP-1071.
  */
 import { type ExponentialBackoff, KafkaError } from '@skarab/base';
-import type { MemberIdentity } from '@skarab/client/parts';
+import type { MemberIdentity } from '@skarab/client/internal';
 import { type Call, isCoordinatorGone } from '@skarab/connections';
 import {
   ApiError,
