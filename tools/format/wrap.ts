@@ -4,7 +4,7 @@ import { MAX_COLUMNS, wrapProse } from './prose.ts';
 
 const LONG_LINE = new RegExp(`^.{${MAX_COLUMNS + 1},}$`, 'm');
 /** Generated files, fixtures and third-party files. */
-const EXEMPT = /(^|\/)(generated|testdata|recordings|licences|kafka-jvm\/java)\/|\/crds\/.*\.yaml$/;
+const EXEMPT = /(^|\/)(generated|testdata|recordings|licences)\/|\/crds\/.*\.yaml$/;
 const DOCSTRING = /^( *)\/\*\*((?:(?!\*\/)[\s\S])*)\*\/$/gm;
 /**
  * Matches consecutive comment lines with the same indentation, except tool directives and shebangs, which must stay as

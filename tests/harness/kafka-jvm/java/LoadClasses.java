@@ -1,7 +1,10 @@
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 
-/** Loads every class of the given jars without initializing it, so that the JVM can archive the classes for faster starts. */
+/**
+ * Loads every class of the given jars without initializing it, so that the JVM can archive the classes for faster
+ * starts.
+ */
 public final class LoadClasses {
     public static void main(String[] jars) throws Exception {
         for (String path : jars) {

@@ -19,12 +19,16 @@ import org.apache.kafka.common.utils.Exit;
 /**
  * Runs Kafka's command-line tools one after the other in one JVM, because starting a JVM takes longer than most tools.
  *
- * Each line of standard input is a call. It consists of words in Base64, separated by spaces, with "." for an empty word: the tool's standard
- * input, its main class and its arguments. The result is a line with the exit code, standard output and standard error. The first exit of a tool
- * determines its result; output while the stack unwinds is discarded. Shutdown hooks run afterwards.
+ * Each line of standard input is a call. It consists of words in Base64, separated by spaces, with "." for an empty
+ * word: the tool's standard input, its main class and its arguments. The result is a line with the exit code, standard
+ * output and standard error. The first exit of a tool determines its result; output while the stack unwinds is
+ * discarded. Shutdown hooks run afterwards.
  */
 public final class ToolServer {
-    /** Redirects output to the current call. System.out and System.err never change, because Scala's Console and log4j keep the first ones. */
+    /**
+     * Redirects output to the current call. System.out and System.err never change, because Scala's Console and log4j
+     * keep the first ones.
+     */
     private static final class Switch extends OutputStream {
         private volatile ByteArrayOutputStream target = new ByteArrayOutputStream();
 
@@ -124,7 +128,10 @@ public final class ToolServer {
         }
     }
 
-    /** Intercepts System.exit, which some tools call. Only a deprecated security manager can do this; Kafka's default JVMs still support it. */
+    /**
+     * Intercepts System.exit, which some tools call. Only a deprecated security manager can do this; Kafka's default
+     * JVMs still support it.
+     */
     @SuppressWarnings("removal")
     private static void trapSystemExit() {
         try {

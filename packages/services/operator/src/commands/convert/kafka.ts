@@ -1,4 +1,6 @@
-/** Converts a Kafka, a KafkaNodePool and a KafkaTopic. In v1, the nodes of a cluster are always described by node pools. */
+/**
+ * Converts a Kafka, a KafkaNodePool and a KafkaTopic. In v1, the nodes of a cluster are always described by node pools.
+ */
 import { KAFKA } from '../../core/cluster/resources.ts';
 import { CLUSTER_LABEL } from '../../core/ownership.ts';
 import { type Conversion, removeObsolete } from './conversion.ts';
