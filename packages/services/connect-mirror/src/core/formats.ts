@@ -174,7 +174,8 @@ const SLOTS_PER_LEVEL = 64;
 function slotOf({ runs, truncated }: PartitionRuns, publishedOffset = runs[0]?.upstreamOffset ?? 0): string {
   if (truncated !== undefined) return `truncated.${truncated[0] % SLOTS_PER_LEVEL}`;
   const first = runs[0]!;
-  if (first.length === 0) return first.upstreamOffset === FROM_START ? 'start' : 'anchor';
+  if (first.upstreamOffset === FROM_START) return 'start';
+  if (runs.every(({ length }) => length === 0)) return 'anchor';
   const end = upstreamEnd(runs.at(-1)!);
   const level = (BigInt(Math.max(0, publishedOffset)) ^ BigInt(end)).toString(2).length - 1;
   return `${level}.${Math.floor(end / 2 ** level) % SLOTS_PER_LEVEL}`;

@@ -223,7 +223,7 @@ export class MirrorTask implements SourceTask {
     if (!signal.aborted) this.#lag.report();
   }
 
-  #start({ partition, facts: { sourceId, target }, plan }: Start): void {
+  #start({ partition, facts: { sourceId, target, stored }, plan }: Start): void {
     const { isExactlyOnce, logger } = this.#context;
     partition.hasStarted = true;
     partition.targetTopicId = target?.topicId;
@@ -239,6 +239,7 @@ export class MirrorTask implements SourceTask {
       if (plan.isRecopy)
         logger.warn({ ...partition.remote }, 'the remote topic was deleted, so it is replicated from its start again');
       partition.topicId = sourceId;
+      partition.isExact = isExactlyOnce && stored?.isExact === true && !plan.isRecopy;
       // Publish an empty run, so that offsets can be translated even if the partition stays empty.
       if (target !== undefined)
         this.#map?.addAnchor(
