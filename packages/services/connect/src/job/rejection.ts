@@ -30,7 +30,10 @@ export class Rejection {
   fail(record: SourceRecord, error: unknown, failure: unknown = error): void {
     if (this.#position !== undefined) return;
     this.#position = isRecordError(error) ? this.#task.onRejected?.(record, error as Error) : undefined;
-    if (this.#position === undefined) return this.#scope.fail(failure);
+    if (this.#position === undefined) {
+      this.#scope.fail(failure);
+      return;
+    }
 
     this.#scope.fail(new RetriableError(messageOf(error), { cause: error }));
     void this.#producer.close({ timeoutMs: 0 }).catch(() => {});
