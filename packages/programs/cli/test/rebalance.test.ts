@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -47,12 +47,14 @@ test('skarab rebalance shows a proposal, moves only after a yes, and can undo it
     [2, 2, 2],
   );
   assert.match((await run('')).stdout, /All goals are met/);
-  assert.match((await run('status')).stdout, /has succeeded/);
+  assert.match((await run('status')).stdout, /^rebalance, started by \S+ at \d{4}-.*has succeeded/s);
   assert.match((await run('stop')).stderr, /There is nothing to stop/);
 
   const impossible = await run('remove 1,2 --yes');
   assert.equal(impossible.code, 1);
   assert.match(impossible.stderr, /EvacuationGoal cannot be met: orders-\d must leave broker \d/);
+
+  assert.match((await run('--set max.replicas.per.broker=1')).stderr, /add: --set max.replicas.per.broker=VALUE/);
 
   assert.equal((await run('undo --yes')).code, 0);
   assert.deepEqual(new Set(layout().map(({ replicas, leader }) => `${replicas} ${leader}`)), new Set(['1,2 1']));
@@ -82,9 +84,11 @@ test('skarab rebalance applies a saved plan unless it is stale, and remembers a 
   const rejected = await run(`apply ${even} --yes`);
   assert.deepEqual([rejected.code, /stale: broker 3 has been removed/.test(rejected.stderr)], [1, true]);
 
-  await run(`remove 2 --throttle 7M --save ${shrink}`);
+  const saved = await run(`remove 2 --throttle 7M --set disk.capacity.threshold=0.999 --save ${shrink}`);
+  assert.match(saved.stderr, /apply \S+ --bootstrap-server 127\S+ --set disk.capacity.threshold=0.999 --set metric/);
+  assert.equal(JSON.parse(readFileSync(shrink!, 'utf8')).settings['disk.capacity.threshold'], '0.999');
   const applied = await run(`apply ${shrink}`, 'yes');
-  assert.match(applied.stdout, /on the cluster \S+\sat\s127.*has succeeded/s);
+  assert.match(applied.stdout, /on the cluster \S+\sat\s127.*has succeeded.*New topics can still get replicas/s);
   assert.deepEqual(cluster.partitionState('logs', 3).replicas, [1]);
   assert.match((await run('adjust --concurrency 2')).stderr, /No execution is running/);
   assert.equal((await run('demote 1 --yes')).code, 1);
@@ -94,11 +98,32 @@ test('skarab rebalance applies a saved plan unless it is stale, and remembers a 
     (await runProgram(program, ['rebalance', '--json', '--set', `capacity.config.file=${capacity}`, ...common])).stdout,
   );
   assert.deepEqual([brokers[0].diskCapacity, brokers[0].networkIn], [5 << 20, 1024]);
+
+  const entries = [1, 44].map((brokerId) => ({ brokerId, capacity: { DISK: { '/old': 1 } } }));
+  writeFileSync(capacity!, JSON.stringify({ brokerCapacities: entries }));
+  const unused = await run(`--dry-run --set capacity.config.file=${capacity}`);
+  assert.match(unused.stdout, /names \/old for broker 1, .*names broker 44, which does not exist/s);
+});
+
+test('skarab rebalance status and resume exit with 1 after a failed execution', async () => {
+  await using cluster = await startCluster({ brokers: 2 });
+  await using admin = (await cluster.client()).admin();
+  await admin.createTopics({ name: 'logs', assignment: [[2]] });
+  await cluster.untilInSync(['logs']);
+  cluster.faults.fail('AlterPartitionReassignments', 'POLICY_VIOLATION', Number.POSITIVE_INFINITY);
+  const common = ['--bootstrap-server', cluster.bootstrapServers, '--set', 'metric.first.sample.ms=0'];
+  for (const words of ['remove 2 --yes', 'status', 'resume']) {
+    const { code, stdout } = await runProgram(program, ['rebalance', ...words.split(' '), ...common]);
+    assert.match(stdout, /has failed.*Broker 2 may still have replicas/s);
+    assert.equal(code, 1);
+  }
 });
 
 test('skarab rebalance explains mistakes in its arguments before it connects', async () => {
   const mistakes = {
-    'remov 4': /unknown operation 'remov'/,
+    'remov 4': /unknown operation 'remov'; did you mean remove\?/,
+    '--throttle 0': /--throttle must be at least 1 byte/,
+    '--concurrency 0': /for --concurrency; expected 1 or more/,
     remove: /expected: skarab rebalance remove ID/,
     'add x': /invalid brokers 'x'/,
     '--throttle fast': /expected bytes, such as 50M/,

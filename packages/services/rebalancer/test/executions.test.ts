@@ -142,6 +142,30 @@ test('a stop takes the moves back while the state topic is not writable, also fr
 
   world.cluster.faults.clear();
   assert.deepEqual([await stopping, (await ended).state], [true, 'stopped']);
+  assert.match((await ended).notes.join(), /Broker 2 may still have replicas/);
+});
+
+test('a first execution keeps its state off empty brokers, and explains a write that is not acknowledged', async () => {
+  await using world = await unevenCluster({ brokers: 4, assignment: Array.from({ length: 3 }, () => [1, 2, 3]) });
+  await using rebalancer = new Rebalancer({ kafka: world.kafka, settings: QUICK });
+  const proposal = await rebalancer.propose({ operation: { kind: 'add-brokers', brokers: [4] } });
+  world.cluster.faults.fail('Produce', 'NOT_ENOUGH_REPLICAS', Number.POSITIVE_INFINITY);
+  await assert.rejects(
+    rebalancer.execute(proposal, { origin: ORIGIN }),
+    /state topic __skarab_rebalancer does not acknowledge writes .* leader and ISR .* Nothing was moved$/,
+  );
+  assert.deepEqual(world.cluster.partitionState('__skarab_rebalancer', 0).replicas.toSorted(), [1, 2, 3]);
+});
+
+test('reports that it waits for the lease of another rebalancer', async () => {
+  await using world = await unevenCluster(TWO);
+  const waits: number[] = [];
+  const options = { kafka: world.kafka, settings: QUICK, onLeaseWait: (waitMs: number) => waits.push(waitMs) };
+  await using first = new Rebalancer(options);
+  await using second = new Rebalancer(options);
+  (await startSlowly(first, world)).ended.catch(() => {});
+  await assert.rejects(second.executions.resume(), { code: 'BUSY' });
+  assert.deepEqual(waits, [QUICK.leaseMs]);
 });
 
 test('the status says that an execution was left open, until a rebalancer continues it', async () => {
@@ -152,7 +176,9 @@ test('the status says that an execution was left open, until a rebalancer contin
   (await startSlowly(first, world)).ended.catch(() => {});
   await first.close();
   assert.match(await notes(), /^No rebalancer is working on it/);
-  (await second.executions.resume())!.ended.catch(() => {});
+  const resumed = (await second.executions.resume())!;
+  resumed.ended.catch(() => {});
+  assert.equal(resumed.status().progress.inFlight, 2, 'a takeover keeps the progress');
   assert.equal(await notes(), '');
 });
 

@@ -149,6 +149,6 @@ test("empties a disk although another broker's volume is too full, and says how 
   assert.equal(proposeNow(cluster, { kind: 'remove-disks', disks: [{ brokerId: 0, path: '/0' }] }).totals.diskMoves, 1);
   assert.match(
     proposeNow(cluster, REBALANCE).moves[0]!.reasons[0]!.text,
-    /are 90% full before any move, with all other files/,
+    /100 B available of 1000 B, so they are 90% full before any move, with all other files/,
   );
 });

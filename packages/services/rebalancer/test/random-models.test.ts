@@ -78,6 +78,22 @@ function checkEveryStep({ brokers }: ClusterSnapshot, { moves }: Proposal): void
   }
 }
 
+/** A reason that names a broker's surplus or shortage belongs to a move that changes it in the right direction. */
+function checkReasons({ moves }: Proposal): void {
+  for (const move of moves) {
+    const { from, to, oldLeader, leader, reasons } = move;
+    for (const { text } of reasons) {
+      const [, preferred = leader] = /^\S+ is not led by its preferred leader, broker (\d+)/.exec(text) ?? [];
+      assert.equal(Number(preferred), leader, JSON.stringify(move));
+      const [, id, verb, side] = /^broker (\d+) (has|stores|leads) .*, (above|below) the limit/.exec(text) ?? [];
+      if (id === undefined) continue;
+      const [before, after] = verb === 'leads' ? [[oldLeader], [leader]] : [from, to];
+      const gain = Number(after.includes(Number(id))) - Number(before.includes(Number(id)));
+      assert.equal(gain, side === 'below' ? 1 : -1, JSON.stringify(move));
+    }
+  }
+}
+
 test('on random clusters, hard goals hold, every step fits on its disk, and a second run proposes nothing', (t) => {
   let rejected = 0;
 
@@ -89,6 +105,7 @@ test('on random clusters, hard goals hold, every step fits on its disk, and a se
       const after = afterMoves(snapshot, proposal.moves);
       checkHardGoals(after, operation.kind === 'remove-brokers' ? operation.brokers : [], settings.maxReplicas);
       checkEveryStep(snapshot, proposal);
+      checkReasons(proposal);
       const second = proposeNow(after, operation, settings);
       assert.deepEqual(second.moves, []);
       assert.deepEqual(

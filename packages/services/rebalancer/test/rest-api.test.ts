@@ -234,6 +234,28 @@ test('describes the cluster, and explains what is wrong with a request', async (
   assert.equal(world.replicasOn(3), 0);
 });
 
+test('reports neither an idle executor nor a healthy cluster while it cannot read the cluster', async () => {
+  await using world = await unevenCluster();
+  world.cluster.faults.fail('DescribeCluster', 'CLUSTER_AUTHORIZATION_FAILED', Number.POSITIVE_INFINITY);
+  world.cluster.faults.fail('ListPartitionReassignments', 'CLUSTER_AUTHORIZATION_FAILED', Number.POSITIVE_INFINITY);
+  await world.admin.createTopics({ name: '__skarab_rebalancer', assignment: [[1]] });
+  await using service = await RebalancerServer.start({ kafka: world.kafka, port: 0, settings: QUICK });
+  const executor = await call(service, 'GET state?json=true&substates=executor');
+  assert.equal(executor.status, 503);
+  assert.match(executor.body.errorMessage, /unknown whether an execution .* needs Describe on the cluster/);
+
+  const { body } = await call(service, 'GET state?json=true&substates=monitor,analyzer,anomaly_detector');
+  assert.deepEqual(
+    [
+      body.MonitorState.monitoringCoveragePct,
+      body.AnalyzerState.isProposalReady,
+      body.AnomalyDetectorState.balancednessScore,
+    ],
+    [0, false, undefined],
+  );
+  assert.doesNotMatch(await (await fetch(`${service.url}/metrics`)).text(), /^skarab_rebalancer_anomalies/m);
+});
+
 test('requires authentication if the properties say so, and lets only admin.users change the cluster', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'skarab-rebalancer-'));
   t.after(() => rmSync(directory, { recursive: true }));

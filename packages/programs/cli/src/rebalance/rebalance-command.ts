@@ -17,7 +17,7 @@ export const rebalanceCommand: Command = {
       'failed disks); replication-factor N REGEX.',
     'To review a plan first, save it with --save FILE, and execute it later with: apply FILE. A stale plan is rejected.',
     'For the latest execution, wherever it was started: status; adjust (change --throttle or --concurrency); stop; resume (after a crash); undo. ' +
-      'Ctrl+C stops too. The exit code is 1 if a request is impossible, or if what it asks for is not true at the end.',
+      'Ctrl+C stops too. The exit code is 1 if a request is impossible, or if what it asks for is not true at the end; for status and resume, if the latest execution has failed.',
   ],
   examples: [
     'skarab rebalance --bootstrap-server kafka1:9092',

@@ -1,4 +1,5 @@
 /** The options and operands of `skarab rebalance`. */
+import { nearest } from '@skarab/base';
 import { type OptionValues, UsageError } from '@skarab/command-line';
 import type { Operation, RebalanceRequest } from '@skarab/rebalancer/engine';
 
@@ -27,7 +28,7 @@ export const options = {
   save: { value: 'FILE', noEnv: true, help: 'Write the proposal to this file for apply, and move nothing.' },
   'dry-run': { noEnv: true, help: 'Only show the proposal.' },
   yes: { short: 'y', noEnv: true, help: 'Execute the proposal without asking.' },
-  verbose: { noEnv: true, help: 'List every move, not only the first 20.' },
+  verbose: { noEnv: true, help: 'List every move, not only the 20 largest.' },
   json: {
     noEnv: true,
     help: 'Print the proposal, and then the result, as one line of JSON each. Nothing moves without --yes.',
@@ -104,10 +105,10 @@ export function buildRequest([word, ...operands]: readonly string[], values: Val
 }
 
 function operationOf(word: string, operands: readonly string[]): Operation {
-  if (!Object.hasOwn(OPERATIONS, word))
-    throw new UsageError(
-      `unknown operation '${word}'; expected ${[...Object.keys(OPERATIONS), 'apply', ...CONTROLS].join(', ')}`,
-    );
+  if (!Object.hasOwn(OPERATIONS, word)) {
+    const similar = nearest(word, [...Object.keys(OPERATIONS), 'apply', ...CONTROLS]);
+    throw new UsageError(`unknown operation '${word}'${similar === undefined ? '' : `; did you mean ${similar}?`}`);
+  }
   const [expected, create] = OPERATIONS[word]!;
   if (operands.length !== expected.length)
     throw new UsageError(`expected: skarab rebalance ${[word, ...expected].join(' ')}`);
@@ -137,11 +138,23 @@ export function parseOverrides({ set, concurrency, throttle }: Values): [string,
     if (name === undefined) throw new UsageError(`invalid value '${text}' for --set; expected NAME=VALUE`);
     return [name, value!];
   });
+  if (concurrency !== undefined && !/^0*[1-9]\d*$/.test(concurrency))
+    throw new UsageError(`invalid value '${concurrency}' for --concurrency; expected 1 or more`);
   if (concurrency !== undefined) overrides.push(['num.concurrent.partition.movements.per.broker', concurrency]);
   if (throttle === undefined) return overrides;
   const [, digits, unit = ''] = /^(\d+(?:\.\d+)?)(?:([KMG])i?)?B?$/i.exec(throttle) ?? [];
   if (digits === undefined)
     throw new UsageError(`invalid value '${throttle}' for --throttle; expected bytes, such as 50M`);
   const bytes = Number(digits) * 1024 ** ['', 'K', 'M', 'G'].indexOf(unit.toUpperCase());
+  if (Math.round(bytes) < 1) throw new UsageError('--throttle must be at least 1 byte, such as 50M');
   return [...overrides, ['default.replication.throttle', String(Math.round(bytes))]];
+}
+
+/** Returns the command that applies a saved plan to the same cluster, with the same credentials and settings. */
+export function formatApplyCommand(path: string, values: Values): string {
+  const given = (['bootstrap-server', 'command-config', 'config', 'set'] as const).flatMap((name) =>
+    [values[name] ?? []].flat().flatMap((value) => [`--${name}`, value]),
+  );
+  const quote = (word: string): string => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+  return ['skarab', 'rebalance', 'apply', path, ...given].map(quote).join(' ');
 }

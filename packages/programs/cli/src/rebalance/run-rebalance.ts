@@ -1,7 +1,7 @@
 /** The interactive flow of `skarab rebalance`. */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { userInfo } from 'node:os';
-import { nearest, sleep, systemClock } from '@skarab/base';
+import { hostname, userInfo } from 'node:os';
+import { KafkaError, nearest, sleep, systemClock } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { type ProgramContext, Progress, UsageError } from '@skarab/command-line';
 import { readClientProperties } from '@skarab/command-line/client-properties';
@@ -27,11 +27,14 @@ import {
   readCapacityFile,
   wrapLine,
 } from '@skarab/rebalancer/engine';
-import { type Control, parseOverrides, type Task, type Values } from './rebalance-options.ts';
+import { type Control, formatApplyCommand, parseOverrides, type Task, type Values } from './rebalance-options.ts';
 
 const LISTED_MOVES = 20;
 const REDRAW_MS = 200;
 const CAPACITY_FILE = 'capacity.config.file';
+const SETTING_NAMES = [...Object.values(engineSettings).map(({ kafkaName }) => kafkaName), CAPACITY_FILE];
+const AFTER_REMOVAL =
+  'New topics can still get replicas on a removed broker, until you cordon it (cordoned.log.dirs=*) or unregister it.';
 const SAMPLE_MS = 10_000;
 
 /** Resolves with the exit code. */
@@ -42,6 +45,8 @@ export async function runRebalance(task: Task, values: Values, context: ProgramC
     if (!(error instanceof RebalanceError)) throw error;
     const [first, ...others] = error.message.split('\n');
     context.stderr.write(`${[...wrapLine(`skarab rebalance: ${first}`), ...others].join('\n')}\n`);
+    const named = first!.match(/[a-z]+(\.[a-z]+)+/g)?.findLast((word) => SETTING_NAMES.includes(word));
+    if (named !== undefined) context.stderr.write(`To change that setting, add: --set ${named}=VALUE\n`);
     return 1;
   }
 }
@@ -63,7 +68,7 @@ async function runTask(task: Task, values: Values, context: ProgramContext): Pro
     ? [JSON.stringify(proposal)]
     : proposalLines(proposal, values.verbose ? Infinity : LISTED_MOVES);
   context.stdout.write(`${lines.join('\n')}\n`);
-  if (values.save !== undefined) return savePlan(proposal, values.save, context);
+  if (values.save !== undefined) return savePlan(proposal, values.save, values, context);
   if (!hasEffect(proposal) || values['dry-run'] || (values.json && !values.yes)) return 0;
 
   await refuseIfOpen(rebalancer);
@@ -72,7 +77,7 @@ async function runTask(task: Task, values: Values, context: ProgramContext): Pro
     return 0;
   }
 
-  const origin = { client: context.env['USER'] ?? String(userInfo().uid), reason: 'skarab rebalance' };
+  const origin = { client: `${context.env['USER'] ?? userInfo().username}@${hostname()}`, reason: 'skarab rebalance' };
   return await follow(await rebalancer.execute(proposal, { origin }), rebalancer, values, context);
 }
 
@@ -113,13 +118,13 @@ function readPlan(path: string): Proposal {
   return parsePlan(json);
 }
 
-function savePlan(proposal: Proposal, path: string, { stderr }: ProgramContext): number {
+function savePlan(proposal: Proposal, path: string, values: Values, { stderr }: ProgramContext): number {
   try {
     writeFileSync(path, `${JSON.stringify(proposal, null, 2)}\n`);
   } catch (error) {
     throw new UsageError(`cannot save the plan: ${(error as Error).message}`);
   }
-  stderr.write(`The plan is saved. To execute it, run:\n  skarab rebalance apply ${path}\n`);
+  stderr.write(`The plan is saved. To execute it, run:\n  ${formatApplyCommand(path, values)}\n`);
   return 0;
 }
 
@@ -139,16 +144,15 @@ async function adjust(rebalancer: Rebalancer, values: Values, { stdout }: Progra
 /** The settings of a `saved` plan override the file, and the options override both. */
 function openRebalancer(values: Values, { stderr }: ProgramContext, saved: Proposal | undefined) {
   const overrides = parseOverrides(values);
-  const names = [...Object.values(engineSettings).map(({ kafkaName }) => kafkaName), CAPACITY_FILE];
   for (const [name] of overrides) {
-    if (names.includes(name)) continue;
-    const similar = nearest(name, names);
+    if (SETTING_NAMES.includes(name)) continue;
+    const similar = nearest(name, SETTING_NAMES);
     throw new UsageError(`unknown setting '${name}'${similar === undefined ? '' : `; did you mean ${similar}?`}`);
   }
   const file = readClientProperties(values.config);
   checkIgnoredSettings(file);
   for (const name of file.keys()) {
-    const meant = misspelledName(name, names);
+    const meant = misspelledName(name, SETTING_NAMES);
     if (meant !== undefined) stderr.write(`${name} has no effect; did you mean ${meant}?\n`);
   }
   const client = new Map([...clientProperties(file), ...readClientProperties(values['command-config'])]);
@@ -158,7 +162,9 @@ function openRebalancer(values: Values, { stderr }: ProgramContext, saved: Propo
     new Map([...file, ...Object.entries(saved?.settings ?? {}), ...overrides]),
   );
   const capacities = readCapacityFile(new Map([...file, ...overrides]).get(CAPACITY_FILE) ?? '');
-  const rebalancer = new Rebalancer({ kafka: Kafka.fromProperties(client), settings, capacities });
+  const onLeaseWait = (waitMs: number): void =>
+    void stderr.write(`Waiting up to ${Math.ceil(waitMs / 1000)} s for the lease of another rebalancer to expire.\n`);
+  const rebalancer = new Rebalancer({ kafka: Kafka.fromProperties(client), settings, capacities, onLeaseWait });
   return { rebalancer, address: client.get('bootstrap.servers')! };
 }
 
@@ -211,8 +217,9 @@ async function control(
   const status = (await executions.latest())?.status;
   if (word !== 'status' && status !== undefined && hasEnded(status) && !wasOpen)
     context.stderr.write(`There is nothing to ${word}. The latest execution has ended before.\n`);
+  if (status !== undefined && !values.json) context.stdout.write(`${originLines(status).join('\n')}\n`);
   report(status, values, context);
-  return 0;
+  return word !== 'stop' && status?.state === 'failed' ? 1 : 0;
 }
 
 /** Shows the progress of an execution until it ends. A signal to the process stops the execution. */
@@ -253,16 +260,25 @@ async function follow(
 
   progress.clear();
   const status = await outcome.catch((error: unknown) => {
-    context.stderr.write('The execution has not ended. To continue it, run: skarab rebalance resume\n');
+    const isTakenOver = error instanceof KafkaError && error.code === 'LEASE_LOST';
+    context.stderr.write(
+      isTakenOver
+        ? 'To see how the execution stands, run: skarab rebalance status\n'
+        : 'The execution has not ended. To continue it, run: skarab rebalance resume\n',
+    );
     throw error;
   });
   report(status, values, context);
   return status.state === 'succeeded' ? 0 : 1;
 }
 
+const originLines = ({ operation, origin, startedMs }: ExecutionStatus): string[] =>
+  wrapLine(`${operation}, started by ${origin.client} at ${new Date(startedMs).toISOString()} (${origin.reason})`);
+
 const statusLines = (status: ExecutionStatus): string[] => [
   ...wrapLine(formatStatus(status)),
   ...status.notes.flatMap((note) => wrapLine(note, '! ')),
+  ...(status.operation === 'remove-brokers' && status.state === 'succeeded' ? wrapLine(AFTER_REMOVAL, '! ') : []),
 ];
 
 function report(status: ExecutionStatus | undefined, { json }: Values, { stdout }: ProgramContext): void {

@@ -16,6 +16,8 @@ export interface HostContext {
   readonly logger: Logger;
   readonly capacities: Capacities | undefined;
   readonly diskCapacityThreshold: number;
+  /** Called before this rebalancer waits up to `waitMs` for the lease of another one. */
+  readonly onLeaseWait?: ((waitMs: number) => void) | undefined;
 }
 
 /**

@@ -78,6 +78,14 @@ export class Executions {
    * @throws KafkaError
    */
   start(proposal: Proposal, id: string, origin: Origin, limits: ExecutionLimits): Promise<RunningExecution> {
+    let mayBeStored = false;
+    const explainOutcome = (error: unknown): never => {
+      if (!(error instanceof KafkaError) || error.code !== 'STATE_UNAVAILABLE') throw error;
+      // A write that was not acknowledged can still succeed, and a running service then resumes the execution.
+      const outcome = mayBeStored ? 'The execution may have been stored; see its status' : 'Nothing was moved';
+      throw new KafkaError(error.code, `${error.message}. ${outcome}`, { retriable: true, cause: error });
+    };
+
     return this.#run(async () => {
       await this.#checkClusterId(proposal);
       await checkAcls(this.#context, proposal.moves);
@@ -104,10 +112,13 @@ export class Executions {
           leftMs: totals.estimatedMs,
           notes: [],
         };
+        mayBeStored = true;
         const record = await saveStart(lease, proposal, { ...status, state: 'running' }, limits);
         return new Executor(this.#context, lease, record, proposal);
       });
-    }).catch(explainMissingAcls(this.#limits.stateTopic)) as Promise<RunningExecution>;
+    })
+      .catch(explainOutcome)
+      .catch(explainMissingAcls(this.#limits.stateTopic)) as Promise<RunningExecution>;
   }
 
   /**
@@ -214,7 +225,10 @@ export class Executions {
    * @throws KafkaError
    */
   async latest(): Promise<ExecutionRecord | undefined> {
-    const store = await this.#open();
+    const store = await this.#open().catch((error: unknown) => {
+      if (error instanceof KafkaError && error.code === 'CLUSTER_AUTHORIZATION_FAILED') explainMissingAcls()(error);
+      throw error;
+    });
     const stored = store && latestExecution(store);
     if (stored === undefined) return undefined;
     const record = { ...stored, limits: currentLimits(store!, stored) };

@@ -21,7 +21,7 @@ import { deriveRates } from '../core/cluster/rates.ts';
 import { type ClusterSnapshot, isSameList } from '../core/cluster/snapshot.ts';
 import { type ForeignRates, NO_FOREIGN_RATES } from '../core/execution/bandwidth.ts';
 import { Execution, type Progress } from '../core/execution/execution.ts';
-import { findUnmet } from '../core/execution/outcome.ts';
+import { findUnmet, warnOfRemains } from '../core/execution/outcome.ts';
 import { type ExecutionStatus, hasEnded, timeLeftMs } from '../core/execution/status.ts';
 import { describeForeignRate, ThrottleRate } from '../core/execution/throttle.ts';
 import { type Move, nameOf, type Proposal } from '../core/proposal/proposal.ts';
@@ -61,7 +61,7 @@ export class Executor {
 
   constructor(context: ExecutionContext, lease: Lease, record: ExecutionRecord, proposal: Proposal) {
     const nowMs = context.clock.monotonicMs();
-    this.status = record.status;
+    this.status = lease.status?.id === record.status.id ? { ...lease.status, state: 'running' } : record.status;
     this.#context = context;
     this.#lease = lease;
     this.#record = record;
@@ -185,7 +185,7 @@ export class Executor {
       progress: { ...progress, inFlight: 0 },
       throttle: 0,
       leftMs: 0,
-      notes: [...errors, ...notes],
+      notes: [...errors, ...notes, ...(isWhole ? [] : warnOfRemains(this.#proposal))],
     };
     await saveEnd(this.#lease, { ...this.#record, status });
     this.status = status;

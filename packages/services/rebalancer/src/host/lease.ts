@@ -32,12 +32,12 @@ export type LeaseStore = Pick<
   StateStore,
   'writer' | 'isUsable' | 'get' | 'versionOf' | 'refresh' | 'put' | 'deleteObsolete'
 >;
-type LeaseContext = Pick<HostContext, 'clock' | 'logger'>;
+type LeaseContext = Pick<HostContext, 'clock' | 'logger' | 'onLeaseWait'>;
 
 const NAME = 'lease';
 
 export const busy = (): RebalanceError =>
-  new RebalanceError('BUSY', 'Another execution is in progress. Wait for its end, or stop it');
+  new RebalanceError('BUSY', 'Another execution is starting or running. Wait for its end, or stop it');
 
 /** Returns the progress that the holder of the lease has last published. */
 export function publishedStatus(store: LeaseStore): ExecutionStatus | undefined {
@@ -78,6 +78,7 @@ export class Lease {
     const seen = store.get<LeaseRecord>(NAME);
     const isFree = (): boolean => (store.get<LeaseRecord>(NAME)?.holder ?? null) === null;
     const endMs = clock.monotonicMs() + (seen?.periodMs ?? 0);
+    if (!isFree()) context.onLeaseWait?.(seen!.periodMs);
     while (!isFree() && store.versionOf(NAME) === version && clock.monotonicMs() < endMs) {
       await sleep(clock, Math.min(100, periodMs / 10), signal);
       signal.throwIfAborted();
@@ -94,6 +95,8 @@ export class Lease {
     this.#context = context;
     this.store = store;
     this.#periodMs = periodMs;
+    // Keep the previous holder's progress until this one has its own.
+    this.status = publishedStatus(store);
   }
 
   /** Whether another rebalancer has taken the lease, or the state store has failed permanently. */

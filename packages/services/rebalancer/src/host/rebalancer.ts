@@ -16,7 +16,7 @@ import { type JavaPattern, PatternLimitError } from '@skarab/base/java-regex';
 import type { Kafka } from '@skarab/client';
 import { AdminCluster } from '@skarab/client/admin';
 import { type OptionsOf, resolveSettings, type SettingsOf } from '@skarab/config/settings';
-import type { Capacities } from '../core/cluster/capacities.ts';
+import { type Capacities, warnOfUnusedCapacities } from '../core/cluster/capacities.ts';
 import { withKnownRacks } from '../core/cluster/racks.ts';
 import { deriveRates } from '../core/cluster/rates.ts';
 import type { ClusterSnapshot } from '../core/cluster/snapshot.ts';
@@ -47,6 +47,7 @@ export interface RebalancerOptions {
   /** The result of `readCapacityFile`. */
   readonly capacities?: Capacities | undefined;
   readonly logger?: Logger | undefined;
+  readonly onLeaseWait?: HostContext['onLeaseWait'];
   readonly clock?: Clock | undefined;
   readonly random?: Random | undefined;
 }
@@ -101,6 +102,7 @@ export class Rebalancer implements AsyncDisposable {
     settings = {},
     capacities,
     logger = silentLogger,
+    onLeaseWait,
     clock = systemClock,
     random = systemRandom,
   }: RebalancerOptions) {
@@ -112,7 +114,7 @@ export class Rebalancer implements AsyncDisposable {
     const call = (timeoutMs = CALL_TIMEOUT_MS) =>
       access.limited({ timeoutMs: Math.min(timeoutMs, CALL_TIMEOUT_MS), signal });
     const { diskCapacityThreshold } = this.settings;
-    this.#context = { kafka, call, clock, random, logger, capacities, diskCapacityThreshold };
+    this.#context = { kafka, call, clock, random, logger, capacities, diskCapacityThreshold, onLeaseWait };
     this.#disconnect = close;
     this.executions = new Executions(this.#context, this.#limits({}), signal);
   }
@@ -181,9 +183,13 @@ export class Rebalancer implements AsyncDisposable {
       };
 
       const proposal = await finishInSlices(propose(inputs), this.#context.clock, this.#closed.signal);
-      if (!(record instanceof KafkaError)) return proposal;
-      const warning = `It is unknown which brokers were removed or demoted earlier: ${record.message}`;
-      return { ...proposal, warnings: [...proposal.warnings, warning] };
+      const warnings = [
+        ...proposal.warnings,
+        ...warnOfUnusedCapacities(this.#context.capacities ?? new Map(), snapshot.brokers),
+      ];
+      if (record instanceof KafkaError)
+        warnings.push(`It is unknown which brokers were removed or demoted earlier: ${record.message}`);
+      return { ...proposal, warnings };
     });
   }
 

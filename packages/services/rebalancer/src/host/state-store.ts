@@ -31,6 +31,7 @@ export const STATE_TOPIC_CONFIGS = {
   'segment.bytes': '16777216',
 };
 
+const CHECK_REPLICAS = 'Check its leader and ISR with kafka-topics.sh --describe, and read the logs of those brokers';
 const MAX_ATTEMPTS = 20;
 const READ_TIMEOUT_MS = 10_000;
 
@@ -89,9 +90,10 @@ export class StateStore {
    */
   async refresh(): Promise<number> {
     const end = await withDeadline(this.#context.clock, READ_TIMEOUT_MS, this.#log.endOf(0), (): never => {
-      throw this.#unavailable('has no leader that responds');
+      throw this.#unavailable(`has no leader that responds. ${CHECK_REPLICAS}`);
     });
-    if (!(await this.#log.reaches(0, end, READ_TIMEOUT_MS))) throw this.#unavailable('cannot be read');
+    if (!(await this.#log.reaches(0, end, READ_TIMEOUT_MS)))
+      throw this.#unavailable(`cannot be read. ${CHECK_REPLICAS}`);
     return end;
   }
 
@@ -108,7 +110,10 @@ export class StateStore {
       for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
         const at = await this.refresh();
         check();
-        await this.#log.append(0, key, JSON.stringify({ at, value }));
+        await this.#log.append(0, key, JSON.stringify({ at, value })).catch((cause: unknown) => {
+          if (!(cause instanceof KafkaError && cause.retriable)) throw cause;
+          throw this.#unavailable(`does not acknowledge writes (${cause.code}). ${CHECK_REPLICAS}`, cause);
+        });
         await this.refresh();
         if (this.#validOffsets.get(key) === at) return;
       }
@@ -152,8 +157,9 @@ export class StateStore {
     if (key.endsWith(this.writer)) this.#validOffsets.set(key, offset);
   }
 
-  #unavailable(what: string): KafkaError {
-    return new KafkaError('STATE_UNAVAILABLE', `The topic ${this.#log.topic} ${what}`, { retriable: true });
+  #unavailable(what: string, cause?: unknown): KafkaError {
+    const message = `The rebalancer's state topic ${this.#log.topic} ${what}`;
+    return new KafkaError('STATE_UNAVAILABLE', message, { retriable: true, cause });
   }
 }
 

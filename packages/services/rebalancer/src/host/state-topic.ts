@@ -25,13 +25,15 @@ export async function createStateTopic(context: HostContext, name: string, propo
     brokers: new Set(proposal.brokers.map(({ id }) => id)),
   });
   const replicas = new Map(proposal.brokers.map(({ id, after }) => [id, after.replicas]));
+  // Use empty brokers last. They are usually new, and have not shown yet that they can replicate.
+  const empty = new Set(proposal.brokers.filter(({ before }) => before.replicas === 0).map(({ id }) => id));
 
   const staying = brokers
     .flatMap(({ id, rack, disks }) => {
       const disk = disks.find(({ path, isOnline, isCordoned }) => isOnline && !isCordoned && !isEmptied(id, path));
       return disk === undefined || isEmptied(id) ? [] : [{ id, rack, path: disk.path }];
     })
-    .sort((a, b) => replicas.get(a.id)! - replicas.get(b.id)!);
+    .sort((a, b) => Number(empty.has(a.id)) - Number(empty.has(b.id)) || replicas.get(a.id)! - replicas.get(b.id)!);
   const racks = [...Map.groupBy(staying, ({ id, rack }) => rack ?? id).values()];
   const chosen = Array.from({ length: STATE_REPLICAS }, (_, round) => racks.flatMap((rack) => rack[round] ?? []))
     .flat()

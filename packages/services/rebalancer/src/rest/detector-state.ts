@@ -41,7 +41,7 @@ export function detectorState(rest: RestContext): object {
     ...lists,
     recentMaintenanceEvents: [],
     selfHealingEnabledRatio: byType((kinds) => Number(kinds.some((kind) => anomalies.mayHeal(kind)))),
-    balancednessScore: scoreOf(rest),
+    balancednessScore: rest.monitor.reasonNotReady === undefined ? scoreOf(rest) : undefined,
     metrics: metricsOf(rest),
   };
 }

@@ -10,6 +10,7 @@ export const MIB = 1024 * KIB;
 
 export function optimizationJson(proposal: Proposal, settings: GoalSettings) {
   const { totals, goals, brokers, load, warnings } = proposal;
+  const visible = brokers.reduce((sum, { before }) => sum + before.replicas, 0);
 
   return {
     summary: {
@@ -19,7 +20,7 @@ export function optimizationJson(proposal: Proposal, settings: GoalSettings) {
       intraBrokerDataToMoveMB: Math.round(totals.diskBytes / MIB),
       numLeaderMovements: totals.leaderMoves,
       recentWindows: 1,
-      monitoredPartitionsPercentage: 100,
+      monitoredPartitionsPercentage: coveragePercent(visible, proposal.unknownReplicas ?? 0),
       excludedTopics: proposal.excludedTopics,
       excludedBrokersForReplicaMove: proposal.excludedBrokers,
       excludedBrokersForLeadership: proposal.demotedBrokers,
@@ -42,6 +43,10 @@ export function optimizationJson(proposal: Proposal, settings: GoalSettings) {
     warnings,
   };
 }
+
+/** Returns the percentage of replicas that the rebalancer can see. The number of hidden partitions is unknown. */
+export const coveragePercent = (visible: number, unknown: number): number =>
+  unknown === 0 ? 100 : (100 * visible) / (visible + unknown);
 
 const scoreOf = (goals: readonly GoalReport[], when: 'before' | 'after'): number =>
   balancednessScore(goals.map((goal) => ({ isHard: goal.isHard, isMet: goal[when].problems === 0 })));

@@ -108,7 +108,8 @@ function findReviewed(
   const task = tasks.all.find((one) => one.id === id && !one.executes);
   if (task?.outcome === undefined || task.outcome instanceof Error)
     throw invalidRequest(`This instance no longer has the proposal ${id}. Ask for a new proposal`);
-  if (task.body !== JSON.stringify(operation)) throw invalidRequest(`The proposal ${id} is for another operation`);
+  if (task.body !== JSON.stringify(operation))
+    throw invalidRequest(`The proposal ${id} is for another operation, or for other brokers`);
   return task.outcome;
 }
 

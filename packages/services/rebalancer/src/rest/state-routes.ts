@@ -6,7 +6,7 @@ import { GOALS } from '../core/goals/catalogue.ts';
 import type { ExecutionRecord } from '../host/execution-records.ts';
 import { detectorState } from './detector-state.ts';
 import { COMMON, count, flag, words } from './parameters.ts';
-import { MIB, optimizationJson } from './proposal-json.ts';
+import { coveragePercent, MIB, optimizationJson } from './proposal-json.ts';
 import { errorBody, respond } from './responses.ts';
 import type { RestContext } from './rest-context.ts';
 import { messageOf, type UserTask } from './user-tasks.ts';
@@ -32,7 +32,7 @@ export function stateRoutes(rest: RestContext): DeclaredRoute[] {
     executor: async () => ({ ExecutorState: await executorState(rest) }),
     monitor: () => ({ MonitorState: monitorState(rest) }),
     analyzer: () => ({
-      AnalyzerState: { isProposalReady: rest.rebalancer.latest !== undefined, readyGoals: Object.keys(GOALS) },
+      AnalyzerState: { isProposalReady: isReadable(rest), readyGoals: Object.keys(GOALS) },
     }),
     anomaly_detector: () => ({ AnomalyDetectorState: detectorState(rest) }),
   };
@@ -77,9 +77,11 @@ export function stateRoutes(rest: RestContext): DeclaredRoute[] {
   ];
 }
 
+/** @throws HttpError 503 if the state is unknown. Scripts stop a broker once they see NO_TASK_IN_PROGRESS. */
 async function executorState({ rebalancer }: RestContext): Promise<object> {
-  const record = await rebalancer.executions.latest().catch((error: Error) => error);
-  if (record instanceof Error) return { state: 'NO_TASK_IN_PROGRESS', error: messageOf(record) };
+  const record = await rebalancer.executions.latest().catch((error: Error) => {
+    throw new HttpError(503, `It is unknown whether an execution is in progress: ${messageOf(error)}`);
+  });
 
   const common = {
     recentlyRemovedBrokers: record?.removedBrokers ?? [],
@@ -115,8 +117,14 @@ async function executorState({ rebalancer }: RestContext): Promise<object> {
   };
 }
 
-function monitorState({ rebalancer: { latest }, monitor }: RestContext): object {
+const isReadable = ({ monitor }: RestContext): boolean => monitor.reasonNotReady === undefined;
+
+function monitorState(rest: RestContext): object {
+  const { latest } = rest.rebalancer;
   const partitions = latest?.topics.reduce((sum, topic) => sum + topic.partitions.length, 0) ?? 0;
+  let visible = 0;
+  for (const topic of latest?.topics ?? []) for (const { replicas } of topic.partitions) visible += replicas.length;
+  const unknown = latest?.brokers.reduce((sum, { unknownReplicas = 0 }) => sum + unknownReplicas, 0) ?? 0;
   return {
     state: latest === undefined ? 'LOADING' : 'RUNNING',
     trained: false,
@@ -124,9 +132,9 @@ function monitorState({ rebalancer: { latest }, monitor }: RestContext): object 
     numMonitoredWindows: latest === undefined ? 0 : 1,
     numValidPartitions: partitions,
     numTotalPartitions: partitions,
-    monitoringCoveragePct: latest === undefined ? 0 : 100,
+    monitoringCoveragePct: isReadable(rest) ? coveragePercent(visible, unknown) : 0,
     numFlawedPartitions: 0,
-    error: monitor.reasonNotReady,
+    error: rest.monitor.reasonNotReady,
   };
 }
 

@@ -30,10 +30,11 @@ export function registerMetrics({ metrics, clock }: ServiceContext, rebalancer: 
   );
 
   metrics.collected(`${PREFIX}anomalies`, 'The current anomalies of each kind.', 'gauge', ['kind'], () =>
-    ANOMALY_KINDS.map((kind) => [
-      { kind },
-      monitor.anomalies.reported.filter((one) => one.finding.kind === kind).length,
-    ]),
+    ANOMALY_KINDS.flatMap((kind) => {
+      const count = monitor.anomalies.reported.filter((one) => one.finding.kind === kind).length;
+      // While the cluster cannot be read, a count of 0 would only be a guess.
+      return count === 0 && monitor.reasonNotReady !== undefined ? [] : [[{ kind }, count] as const];
+    }),
   );
   metrics.collected(`${PREFIX}anomaly`, 'It is 1 for each current anomaly.', 'gauge', ['kind', 'subject'], () =>
     monitor.anomalies.reported.map(({ finding: { kind, subject } }) => [{ kind, subject }, 1]),

@@ -1,7 +1,7 @@
 /** Parses Cruise Control's capacity files, and applies their disk sizes. */
 import { ConfigError } from '@skarab/base';
 import * as v from 'valibot';
-import { type DiskState, freeBytesOn } from './snapshot.ts';
+import { type BrokerState, type DiskState, freeBytesOn } from './snapshot.ts';
 
 /** What one broker may use, in bytes and bytes per second. */
 export interface Capacity {
@@ -67,4 +67,19 @@ export function limitDisk(
   if (totalBytes === undefined) return disk;
   const configured = { ...disk, totalBytes, usedBytes: logBytes };
   return freeBytesOn(configured, threshold) < freeBytesOn(disk, threshold) ? configured : disk;
+}
+
+/** Returns a warning for each entry that matches no broker or no log directory, and therefore limits nothing. */
+export function warnOfUnusedCapacities(capacities: Capacities, brokers: readonly BrokerState[]): string[] {
+  return [...capacities].flatMap(([brokerId, { disk = 0 }]) => {
+    const meant = brokers.filter(({ id }) => id === brokerId || (brokerId === -1 && !capacities.has(id)));
+    if (meant.length === 0)
+      return brokerId === -1 ? [] : [`The capacity file names broker ${brokerId}, which does not exist.`];
+    const paths = meant.flatMap(({ disks }) => disks.flatMap(({ path }) => [path, `${path}/`]));
+    const unknown =
+      typeof disk === 'number' || paths.length === 0 ? [] : Object.keys(disk).filter((path) => !paths.includes(path));
+    return unknown.map(
+      (path) => `The capacity file names ${path} for broker ${brokerId}, but that is no log directory.`,
+    );
+  });
 }

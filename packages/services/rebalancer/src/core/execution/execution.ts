@@ -368,9 +368,10 @@ export class Execution {
     const failure =
       this.#lastingOutage(move, context) ?? (isStalled ? `broker ${move.leader} cannot lead it` : undefined);
     this.#inFlightBytes += bytesOf(move);
-    if (failure !== undefined) this.#settle(move, 'failed', failure);
+    const effect = 'has its new replicas, but not its new leader';
+    if (failure !== undefined) this.#settle(move, 'failed', failure, effect);
     else if (!view.partitionOf(move)!.isr.includes(move.leader)) {
-      if (this.#isStopping) this.#settle(move, 'cancelled');
+      if (this.#isStopping) this.#settle(move, 'cancelled', `broker ${move.leader} is not in sync`, effect);
     } else if (step.elections.length < this.limits.leaderMoves) {
       this.#inFlight++;
       admission.take(move, false);
@@ -417,13 +418,13 @@ export class Execution {
     return outage !== undefined && nowMs - moveState.outageMs! >= this.limits.deadBrokerMs ? outage : undefined;
   }
 
-  #settle(move: Move, outcome: MoveResult, note?: string): void {
+  #settle(move: Move, outcome: MoveResult, note?: string, effect = 'was not moved'): void {
     if (!this.#open.delete(move)) return;
     this.#counts[outcome]++;
     if (outcome === 'done') this.#reachableRate *= 1.25;
     if (outcome === 'done') this.#settledBytes += bytesOf(move);
     else this.#bytes -= bytesOf(move);
-    if (note !== undefined && this.notes.length < MAX_NOTES) this.notes.push(`${nameOf(move)} was not moved: ${note}.`);
+    if (note !== undefined && this.notes.length < MAX_NOTES) this.notes.push(`${nameOf(move)} ${effect}: ${note}.`);
   }
 }
 

@@ -7,6 +7,7 @@ import { formatCount } from '../format.ts';
 import { nameOf, type Proposal } from '../proposal/proposal.ts';
 
 const REPEAT = 'Repeat the request.';
+export const HIDDEN_ADVICE = "Allow the rebalancer's principal to describe all topics, and try again.";
 
 /** Returns a sentence for everything that is not true yet. */
 export function* findUnmet(proposal: Proposal, snapshot: ClusterSnapshot): Steps<string[]> {
@@ -35,6 +36,17 @@ export function* findUnmet(proposal: Proposal, snapshot: ClusterSnapshot): Steps
   return sentences;
 }
 
+/** Warns of the brokers and disks that an execution was to empty, if it has not made all its moves. */
+export function warnOfRemains({ emptied }: Proposal): string[] {
+  return emptied.map(
+    ({ brokerId, path }) =>
+      `${describePlace(brokerId, path)} may still have replicas, so do not take it away. ${REPEAT}`,
+  );
+}
+
+const describePlace = (brokerId: number, path: string | undefined): string =>
+  path === undefined ? `Broker ${brokerId}` : `The disk ${path} of broker ${brokerId}`;
+
 export const DEMOTION_ADVICE =
   'Only another replica that is in sync can take over. Add one or wait for it, and repeat the request.';
 
@@ -61,11 +73,12 @@ export function* findStillLed(
 
 function describeRemains({ brokers, topics }: ClusterSnapshot, brokerId: number, path: string | undefined): string[] {
   const broker = brokers.find(({ id }) => id === brokerId);
-  const place = path === undefined ? `Broker ${brokerId}` : `The disk ${path} of broker ${brokerId}`;
+  const place = describePlace(brokerId, path);
   if (path !== undefined && !broker?.disks.length) return [`${place} cannot be checked, because the broker is down.`];
 
   const disk = broker?.disks.findIndex((one) => one.path === path);
-  let count = path === undefined ? (broker?.unknownReplicas ?? 0) : 0;
+  const unknown = path === undefined ? (broker?.unknownReplicas ?? 0) : 0;
+  let count = unknown;
   for (const { partitions } of topics)
     for (const { replicas, logs } of partitions)
       if (
@@ -74,5 +87,7 @@ function describeRemains({ brokers, topics }: ClusterSnapshot, brokerId: number,
           : logs.some((log) => log.broker === brokerId && log.disk === disk)
       )
         count++;
-  return count === 0 ? [] : [`${place} still has ${formatCount(count, 'replica')}. ${REPEAT}`];
+  return count === 0
+    ? []
+    : [`${place} still has ${formatCount(count, 'replica')}. ${unknown > 0 ? HIDDEN_ADVICE : REPEAT}`];
 }

@@ -58,7 +58,7 @@ export class DiskCapacityGoal extends LoadBoundsGoal {
     const total = state.disks.reduce((sum, { totalBytes }) => sum + totalBytes, 0);
     const used = state.disks.reduce((sum, { usedBytes }) => sum + usedBytes, 0);
     const stored = formatBytes(this.model.load(broker, Resource.DISK));
-    const volumes = `its volumes have ${formatBytes(total)}, and are ${formatPercent(used / Math.max(1, total))} full before any move, with all other files`;
+    const volumes = `its volumes have ${formatBytes(total - used)} available of ${formatBytes(total)}, so they are ${formatPercent(used / Math.max(1, total))} full before any move, with all other files and reserved space`;
     return `broker ${state.id} would store ${stored}, but has room for only ${formatBytes(bound)} of replicas (${volumes})`;
   }
 

@@ -19,7 +19,7 @@ export function* relieveDemoted(model: ClusterModel): Steps<void> {
       if (model.brokers[model.brokerOf[replica]!]!.canLead && !model.has(replica, ReplicaFlag.OUT_OF_SYNC))
         candidates.push(model.brokerOf[replica]!);
     const [best] = candidates.sort((a, b) => leaders(a) - leaders(b));
-    if (best !== undefined) model.moveLeader(partition, best, reason);
+    if (best !== undefined) model.moveLeader(partition, best, { reason, broker: best, change: 'gains-leader' });
   }
 }
 

@@ -22,15 +22,21 @@ export function* evacuationGoal(model: ClusterModel): Steps<BrokerGoal> {
     yield;
   }
 
-  const leaving = byMagnitude.flat();
+  // A replica that is being reassigned cannot move. Check those first, so that the error is about one of them.
+  const { pinned = [], free = [] } = Object.groupBy(byMagnitude.flat(), (replica) =>
+    model.has(replica, ReplicaFlag.PINNED) ? 'pinned' : 'free',
+  );
+  const leaving = pinned.concat(free);
   const receivers = model.brokers.filter(({ canReceive }) => canReceive).length;
 
   return {
     level: 'brokers',
     movementTypes: ['replica'],
     advice:
-      `Each replica of a partition needs a broker of its own, and ${formatCount(receivers, 'broker')} can take replicas. ` +
-      'Add brokers, or lower the replication factor.',
+      pinned.length > 0
+        ? 'Wait for the end of that reassignment, or cancel it.'
+        : `Each replica of a partition needs a broker of its own, and ${formatCount(receivers, 'broker')} can take replicas. ` +
+          'Add brokers, or lower the replication factor.',
     checkCount: leaving.length,
     problemsAt: (place) => {
       const replica = leaving[place]!;

@@ -18,6 +18,8 @@ export interface Problem {
 export interface BrokerProblem extends Problem {
   /** True if the broker has too little load and must receive some; false if it has too much. */
   readonly isShortage: boolean;
+  /** The broker that must receive the load, if the problem's text names one other than `broker`. */
+  readonly receiver?: number;
   /** Returns the replicas on the given broker whose movement could help, as ascending replica indexes. */
   candidates(broker: number): readonly number[];
 }

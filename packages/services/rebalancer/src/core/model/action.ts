@@ -2,11 +2,21 @@
  * A candidate movement between two brokers. The search reuses one mutable object for millions of candidates, to avoid
  * allocations.
  */
-import { type ClusterModel, NONE, type Reason, ReplicaFlag } from './model.ts';
+import type { Cause, Reason } from './cause.ts';
+import { type ClusterModel, NONE, ReplicaFlag } from './model.ts';
 import { RESOURCES, type Resource, ROWS, Row } from './resources.ts';
 
 /** What moves from one broker to the other: a whole replica, or only the leadership of its partition. */
 export type MovementType = 'replica' | 'leader';
+
+/** What an action is meant to do for the one of its two brokers that its reason is about. */
+interface Purpose {
+  readonly broker: number;
+  /** Whether the broker is to receive load. */
+  readonly isShortage: boolean;
+  /** Whether that load moves with the leadership. */
+  readonly countsLeaders: boolean;
+}
 
 export class Action {
   movementType: MovementType = 'replica';
@@ -45,9 +55,19 @@ export class Action {
     return this.#mayMove(this.out, this.to) && (this.back === NONE || this.#mayMove(this.back, this.from));
   }
 
-  apply(reason: Reason): void {
-    this.#move(this.out, this.to, reason);
-    if (this.back !== NONE) this.#move(this.back, this.from, reason);
+  apply(reason: Reason, { broker, isShortage, countsLeaders }: Purpose): void {
+    const move = (replica: number, target: number): void => {
+      const gains = target === broker;
+      const subject = countsLeaders && this.#model.isLeader(replica) ? 'leader' : this.movementType;
+      // One half of a swap goes against the purpose.
+      const own =
+        gains === isShortage
+          ? reason
+          : { ...reason, text: `it is swapped for another partition, because ${reason.text}` };
+      this.#move(replica, target, { reason: own, broker, change: `${gains ? 'gains' : 'loses'}-${subject}` });
+    };
+    move(this.out, this.to);
+    if (this.back !== NONE) move(this.back, this.from);
   }
 
   #rowOf(replica: number): number {
@@ -73,9 +93,9 @@ export class Action {
     return canLead && (isr.includes(state.id) || !replicas.includes(state.id));
   }
 
-  #move(replica: number, broker: number, reason: Reason): void {
+  #move(replica: number, broker: number, cause: Cause): void {
     const model = this.#model;
-    if (this.movementType === 'replica') model.moveReplica(replica, broker, reason);
-    else model.moveLeader(model.partitionOf[replica]!, broker, reason);
+    if (this.movementType === 'replica') model.moveReplica(replica, broker, cause);
+    else model.moveLeader(model.partitionOf[replica]!, broker, cause);
   }
 }

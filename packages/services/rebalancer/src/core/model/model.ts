@@ -3,15 +3,11 @@
  * Brokers, disks, topics, partitions and replicas are identified by their indexes, not by their Kafka IDs. The
  * partitions of a topic have consecutive indexes, and so do the replicas of a partition.
  */
+import { getOrInsert } from '@skarab/base';
 import { logOn, type PartitionState, type TopicState } from '../cluster/snapshot.ts';
 import { type Broker, type Disk, diskWithMostFreeSpace } from './brokers.ts';
+import type { Cause, Reason } from './cause.ts';
 import { RESOURCES, Resource, ROWS, Row } from './resources.ts';
-
-/** Why the search has made a change: the goal, and a description of the problem. */
-export interface Reason {
-  readonly goal: string;
-  readonly text: string;
-}
 
 export const NONE = -1;
 
@@ -56,12 +52,8 @@ export class ClusterModel {
    * not on the order of earlier moves.
    */
   readonly replicasOn: readonly number[][];
-  /**
-   * Maps each moved replica's index to the reason for its first move. `leaderReasons` maps each partition's index to
-   * the reason for its first leader change.
-   */
-  readonly replicaReasons = new Map<number, Reason>();
-  readonly leaderReasons = new Map<number, Reason>();
+  /** The causes of each partition's changes, oldest first, by partition index. */
+  readonly causes = new Map<number, Cause[]>();
   /**
    * The replica count on each broker, cached for large topics only. The replicas of a small topic are counted on
    * demand.
@@ -183,7 +175,7 @@ export class ClusterModel {
   }
 
   /** Moves a replica to another broker. A leader replica stays the leader, and also becomes the preferred leader. */
-  moveReplica(replica: number, broker: number, reason: Reason): void {
+  moveReplica(replica: number, broker: number, cause: Cause): void {
     const partition = this.partitionOf[replica]!;
     const { replicas, isr } = this.partitions[partition]!;
     const { id } = this.brokers[broker]!.state;
@@ -193,27 +185,32 @@ export class ClusterModel {
     this.flags[replica] = replicas.includes(id) ? (isr.includes(id) ? 0 : ReplicaFlag.OUT_OF_SYNC) : ReplicaFlag.MOVED;
     this.count(replica, 1);
     if (this.isLeader(replica)) this.preferredOf[partition] = replica;
-    if (!this.replicaReasons.has(replica)) this.replicaReasons.set(replica, reason);
+    this.#record(partition, cause);
   }
 
   moveToDisk(replica: number, disk: Disk, reason: Reason): void {
     this.disks[this.diskOf[replica]!]!.load -= this.sizeOf(replica);
     this.diskOf[replica] = disk.index;
     disk.load += this.sizeOf(replica);
-    if (!this.replicaReasons.has(replica)) this.replicaReasons.set(replica, reason);
+    this.#record(this.partitionOf[replica]!, { reason, broker: disk.broker, change: 'disk' });
   }
 
   /**
    * Makes the partition's replica on the broker both its leader and its preferred leader, because Kafka can only be
    * asked to elect the preferred replica.
    */
-  moveLeader(partition: number, broker: number, reason: Reason): void {
+  moveLeader(partition: number, broker: number, cause: Cause): void {
     const row = (partition * ROWS + Row.LEADERSHIP) * RESOURCES;
     this.#addRow(this.brokerOf[this.leaderOf[partition]!]!, row, -1);
     this.#addRow(broker, row, 1);
     this.leaderOf[partition] = this.replicaOn(partition, broker);
     this.preferredOf[partition] = this.leaderOf[partition]!;
-    if (!this.leaderReasons.has(partition)) this.leaderReasons.set(partition, reason);
+    this.#record(partition, cause);
+  }
+
+  #record(partition: number, cause: Cause): void {
+    const causes = getOrInsert(this.causes, partition, (): Cause[] => []);
+    if (!causes.some(({ broker, change }) => broker === cause.broker && change === cause.change)) causes.push(cause);
   }
 
   #addRow(broker: number, row: number, sign: number): void {

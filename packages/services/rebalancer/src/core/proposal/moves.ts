@@ -3,7 +3,8 @@ import type { Steps } from '@skarab/base';
 import { isSameList, logOn, NO_BROKER, sizeOf } from '../cluster/snapshot.ts';
 import type { Broker } from '../model/brokers.ts';
 import type { OptimizationOptions } from '../model/build-model.ts';
-import { type ClusterModel, NONE, type Reason } from '../model/model.ts';
+import type { Cause, Reason } from '../model/cause.ts';
+import { type ClusterModel, NONE } from '../model/model.ts';
 import type { Move, ReplicaDisk } from './proposal.ts';
 
 const PARTITIONS_PER_STEP = 256;
@@ -58,11 +59,9 @@ function computeMove(
     const isDropped = !to.includes(brokerId) || copies.some((copy) => copy.brokerId === brokerId);
     return isDropped && !isFuture ? [{ brokerId, path: byId.get(brokerId)!.state.disks[disk]!.path }] : [];
   });
-  const found = [...replicas.map((replica) => model.replicaReasons.get(replica)), model.leaderReasons.get(partition)];
-  const reasons = [...new Set(found.filter((reason) => reason !== undefined))];
   const { name: topic, id: topicId } = model.topics[model.topicOf[partition]!]!;
 
-  return {
+  const move = {
     topic,
     topicId,
     partition: state.partition,
@@ -74,8 +73,30 @@ function computeMove(
     drops: drops.slice(),
     size: sizeOf(state),
     bytesIn: Math.round(state.rates?.bytesIn ?? 0),
-    reasons: reasons.length === 0 ? [fallback] : reasons,
   };
+  const causes = model.causes.get(partition);
+  return { ...move, reasons: causes === undefined ? [fallback] : selectReasons(model, move, causes) };
+}
+
+/** Returns the reasons of the steps that the search has not taken back. */
+function selectReasons(model: ClusterModel, move: Omit<Move, 'reasons'>, causes: readonly Cause[]): Reason[] {
+  const { from, to, oldLeader, leader, copies } = move;
+  const remaining = causes.filter(({ broker, change }) => {
+    const { id } = model.brokers[broker]!.state;
+    // A replica that a higher replication factor adds starts on `NO_BROKER`.
+    const losesReplica = id === NO_BROKER || (from.includes(id) && !to.includes(id));
+    return {
+      'gains-replica': !from.includes(id) && to.includes(id),
+      'loses-replica': losesReplica,
+      'gains-leader': leader === id && (oldLeader !== id || from[0] !== id),
+      'loses-leader': leader !== id && (oldLeader === id || from[0] === id),
+      disk: losesReplica || copies.some(({ brokerId }) => brokerId === id),
+    }[change];
+  });
+  if (remaining.length > 0) return [...new Map(remaining.map(({ reason }) => [reason.text, reason])).values()];
+
+  const goals = [...new Set(causes.map(({ reason }) => reason.goal))];
+  return [{ goal: goals.at(-1)!, text: `it is the net result of several steps for ${goals.join(', ')}` }];
 }
 
 /** Whether the model has put the replica on a disk that does not have its log yet, so that it must be copied. */

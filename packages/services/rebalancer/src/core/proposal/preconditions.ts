@@ -60,7 +60,9 @@ export function* findStaleness(
   }
 
   const [move, disk] = (yield* orderMoves(resized, snapshot, diskCapacityThreshold, [])).stuck[0] ?? [];
-  return move && `the disk ${disk!.path} of broker ${disk!.brokerId} no longer has room for ${nameOf(move)}`;
+  if (move === undefined) return undefined;
+  const limit = `disk.capacity.threshold=${diskCapacityThreshold}`;
+  return `the disk ${disk!.path} of broker ${disk!.brokerId} no longer has room for ${nameOf(move)} with ${limit}`;
 }
 
 function findBrokerChange(

@@ -31,7 +31,7 @@ const LOAD_NOTES: Readonly<Record<Proposal['load'], readonly string[]>> = {
   none: ['No rates were measured, so only counts and sizes were used.'],
 };
 
-/** Returns the lines of the report, without line breaks. At most `maxMoves` moves are listed. */
+/** Returns the lines of the report, without line breaks. Of more than `maxMoves` moves, the largest are listed. */
 export function proposalLines(proposal: Proposal, maxMoves: number): string[] {
   const { brokers, goals, moves, load, warnings } = proposal;
   const open = goals.filter(({ before, after }) => before.problems + after.problems > 0);
@@ -41,9 +41,10 @@ export function proposalLines(proposal: Proposal, maxMoves: number): string[] {
     stateText(after),
     (after.worst ?? before.worst) === undefined ? '' : after.worst ? `still: ${after.worst.text}` : before.worst!.text,
   ]);
-  const moveRows = moves
+  const listed = moves.length > maxMoves ? moves.toSorted((a, b) => copiedBytes(b) - copiedBytes(a)) : moves;
+  const moveRows = listed
     .slice(0, maxMoves)
-    .map((move) => [nameOf(move), changeText(move), formatBytes(move.size * move.copies.length), reasonsText(move)]);
+    .map((move) => [nameOf(move), changeText(move), formatBytes(copiedBytes(move)), reasonsText(move)]);
 
   const sections = [
     [...brokerLines(brokers), ...LOAD_NOTES[load].flatMap((note) => wrapLine(note))],
@@ -52,7 +53,9 @@ export function proposalLines(proposal: Proposal, maxMoves: number): string[] {
       ? []
       : [`Met before and after: ${goals.length - open.length} of ${formatCount(goals.length, 'goal')}.`],
     moveRows.length === 0 ? [] : explainedTable([['Partition', 'Change', 'Copies', ''], ...moveRows]),
-    moves.length > maxMoves && maxMoves > 0 ? [`… and ${formatCount(moves.length - maxMoves, 'further move')}.`] : [],
+    moves.length > maxMoves && maxMoves > 0
+      ? [`… and ${formatCount(moves.length - maxMoves, 'further move')}, none of them larger.`]
+      : [],
     warnings.flatMap((warning) => wrapLine(warning, '! ')),
     wrapLine(summaryText(proposal)),
   ];
@@ -92,6 +95,8 @@ function bar(before: number, after: number, largest: number): string {
 
 const stateText = ({ problems }: GoalState): string => (problems === 0 ? 'met' : formatCount(problems, 'problem'));
 
+const copiedBytes = ({ size, copies }: Move): number => size * copies.length;
+
 const reasonsText = ({ reasons }: Move): string => reasons.map(({ text }) => text).join('; ');
 
 function changeText({ from, to, oldLeader, leader, copies }: Move): string {
@@ -102,8 +107,10 @@ function changeText({ from, to, oldLeader, leader, copies }: Move): string {
   ].join(', ');
 }
 
-function summaryText({ moves, totals, goals }: Proposal): string {
+function summaryText({ moves, totals, goals, unknownReplicas = 0 }: Proposal): string {
   const { replicaMoves, replicaBytes, diskMoves, diskBytes, leaderMoves, estimatedMs } = totals;
+  if (moves.length === 0 && unknownReplicas > 0)
+    return `There is nothing to move, but the balance is unknown, because the proposal leaves out ${formatCount(unknownReplicas, 'replica')}.`;
   if (moves.length === 0)
     return goals.every(({ after }) => after.problems === 0)
       ? 'All goals are met. There is nothing to move.'

@@ -1,7 +1,7 @@
 /**
  * A rebalance proposal. It is plain data that can be stored as JSON. Sizes are in bytes, and rates in bytes per second.
  */
-import type { Reason } from '../model/model.ts';
+import type { Reason } from '../model/cause.ts';
 
 export interface Proposal {
   /** The `kind` of the requested operation, such as `remove-brokers`. */
@@ -26,6 +26,8 @@ export interface Proposal {
   readonly totals: Totals;
   readonly goals: readonly GoalReport[];
   readonly brokers: readonly BrokerReport[];
+  /** The number of replicas that the proposal leaves out, because their topics are new, deleted, or hidden by ACLs. */
+  readonly unknownReplicas?: number;
   /** Whether the rates were measured by the brokers, estimated from sizes and offsets, or not observed. */
   readonly load: 'measured' | 'estimated' | 'none';
   readonly excludedTopics: readonly string[];

@@ -4,6 +4,7 @@ import { afterMoves, proposeNow } from '../../testing/random-cluster.ts';
 import { smallCluster, times } from '../../testing/small-cluster.ts';
 import type { ClusterSnapshot } from '../cluster/snapshot.ts';
 import type { Proposal } from './proposal.ts';
+import { proposalLines } from './proposal-text.ts';
 
 const REBALANCE = { kind: 'rebalance' } as const;
 const after = ({ brokers }: Proposal, field: keyof Proposal['brokers'][0]['after']) =>
@@ -194,4 +195,30 @@ test('orders the moves as the request prefers', () => {
       [10, 20, 40],
     ],
   );
+});
+
+test('a shortened list of moves shows those that copy the most', () => {
+  const cluster = smallCluster(
+    times(2, {}),
+    [1, 2, 90, 3].map((size) => ({ replicas: [0], size })),
+  );
+  const proposal = proposeNow(cluster, { kind: 'remove-brokers', brokers: [0] });
+  for (const moves of [proposal.moves, proposal.moves.toReversed()])
+    assert.match(proposalLines({ ...proposal, moves }, 1).join('\n'), /^t-2 .* 90 B$.*3 further moves/ms);
+});
+
+test('the leaders of a proposal stay balanced when the controller elects the preferred leaders', () => {
+  // After a rolling restart, broker 0 leads nothing, although it is the preferred leader of a third.
+  const partitions = Array.from({ length: 36 }, (_, at) => {
+    const replicas = [0, 1, 2].map((step) => (at + step) % 3);
+    return { replicas, leader: replicas[0] === 0 ? 2 : replicas[0]! };
+  });
+  const cluster = smallCluster(times(6, {}), partitions);
+  for (const operation of [REBALANCE, { kind: 'add-brokers', brokers: [3, 4, 5] }] as const) {
+    const proposal = proposeNow(cluster, operation);
+    const preferred = afterMoves(cluster, proposal.moves).topics[0]!.partitions.map(({ replicas }) => replicas[0]);
+    const counts = cluster.brokers.map(({ id }) => preferred.filter((leader) => leader === id).length);
+    assert.deepEqual(after(proposal, 'leaders'), counts);
+    assert.deepEqual(counts, times(6, 6));
+  }
 });

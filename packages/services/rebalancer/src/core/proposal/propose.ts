@@ -2,15 +2,17 @@
 import { listed, type Steps } from '@skarab/base';
 import { racksOf } from '../cluster/racks.ts';
 import { type ClusterSnapshot, NO_BROKER, type PartitionState } from '../cluster/snapshot.ts';
-import { DEMOTION_ADVICE, findStillLed } from '../execution/outcome.ts';
+import { DEMOTION_ADVICE, findStillLed, HIDDEN_ADVICE } from '../execution/outcome.ts';
 import { findRackRegression, isRackChecked } from '../execution/rack-check.ts';
 import { ADJUSTABLE, type ExecutionSettings, executionSettings } from '../execution-settings.ts';
 import { formatBytes, formatCount } from '../format.ts';
-import type { GoalSettings } from '../goal-settings.ts';
+import { type GoalSettings, goalSettings } from '../goal-settings.ts';
 import type { TopicMatcher } from '../goals/catalogue.ts';
 import { DEMOTION, relieveDemoted } from '../goals/demotion.ts';
+import { electPreferredLeaders, PREFERRED_LEADERS } from '../goals/preferred-leaders.ts';
 import { buildModel, type OptimizationOptions } from '../model/build-model.ts';
-import type { ClusterModel, Reason } from '../model/model.ts';
+import type { Reason } from '../model/cause.ts';
+import type { ClusterModel } from '../model/model.ts';
 import { impossible } from '../rebalance-error.ts';
 import { EVACUATION, evacuateDisks } from '../search/disk-search.ts';
 import { search } from '../search/search.ts';
@@ -104,6 +106,7 @@ export function* propose(given: ProposalInputs): Steps<Proposal> {
         brokers: model.brokers
           .slice(0, -1)
           .map((one) => buildBrokerReport(one, loads[one.index]!, loadOf(model, one.index))),
+        unknownReplicas: snapshot.brokers.reduce((sum, { unknownReplicas = 0 }) => sum + unknownReplicas, 0),
         load: loadSourceOf(snapshot),
         warnings: [...(yield* collectWarnings(model, request)), ...warnOfThrottle(ordered, settings)],
       });
@@ -115,7 +118,7 @@ export function* propose(given: ProposalInputs): Steps<Proposal> {
       pinned.add(topics.get(topicId)!.partitions[partition]!);
     if (attempt < MAX_ATTEMPTS && pinned.size > pinnedBefore) continue;
 
-    if (regressions.length > 0) throw rackRegression(...regressions[0]!);
+    if (regressions.length > 0) throw rackRegression(...regressions[0]!, describeRemoved(model, request));
     const [move, { brokerId, path }] = stuck[0]!;
     const problem = `the disk ${path} of broker ${brokerId} has no room for the ${formatBytes(move.size)} of ${nameOf(move)}`;
     throw impossible({ goal: 'DiskCapacityGoal', brokerId }, problem, 'Add disks, or raise disk.capacity.threshold.');
@@ -133,11 +136,11 @@ function* findRackRegressions(moves: readonly Move[], { snapshot, settings }: Pr
   return found;
 }
 
-function rackRegression(move: Move, regression: string): Error {
+function rackRegression(move: Move, regression: string, removed: string): Error {
   return impossible(
     { goal: RACK_DISTRIBUTION, brokerId: move.from.find((id) => !move.to.includes(id)) },
     `${nameOf(move)} would move from ${move.from.join()} to ${move.to.join()}, so ${regression}`,
-    'Start or add a broker in that rack. To give up the rack, set allow.lower.rack.spread=true.',
+    `Start or add a broker in that rack.${removed} To give up the rack, set allow.lower.rack.spread=true.`,
   );
 }
 
@@ -178,8 +181,7 @@ function* checkEmpty({ brokers, topics }: ClusterSnapshot, leaving: ReadonlySet<
       yield;
     }
     reject(moving, 'partitions that are already being reassigned', 'Try again when that has ended.');
-    const advice = "Allow the rebalancer's principal to describe all topics, and try again.";
-    reject(unknownReplicas, 'topics that are new, deleted, or hidden by ACLs', advice);
+    reject(unknownReplicas, 'topics that are new, deleted, or hidden by ACLs', HIDDEN_ADVICE);
   }
 }
 
@@ -221,6 +223,8 @@ function* optimize(
   before: Assessment,
 ): Steps<GoalReport[]> {
   const plan = yield* buildGoalPlan(model, request, settings, matching);
+  const isBalancing = BALANCING_OPERATIONS.includes(request.operation.kind);
+  if (isBalancing && plan.goals.some(({ name }) => name === PREFERRED_LEADERS)) yield* electPreferredLeaders(model);
   yield* evacuateDisks(model);
   yield* search(model, plan);
   if (request.operation.kind !== 'undo') yield* relieveDemoted(model);
@@ -246,7 +250,9 @@ function* optimize(
 /** Explains why a live broker takes no replicas, because that can be the reason for a rejection. */
 function describeRemoved({ brokers }: ClusterModel, { removedBrokers = [] }: RebalanceRequest): string {
   const unused = brokers.find(({ state, isFrozen }) => isFrozen && state.isAlive && removedBrokers.includes(state.id));
-  return unused === undefined ? '' : ` Broker ${unused.state.id} was removed earlier; add it to use it again.`;
+  return unused === undefined
+    ? ''
+    : ` Broker ${unused.state.id} is up, but an earlier request has removed it; add it to use it again.`;
 }
 
 /** Returns the reason to show for changes that come from the operation itself, and not from the search. */
@@ -272,8 +278,8 @@ function describeRequest(model: ClusterModel, inputs: ProposalInputs, options: O
     partitions.filter(isSpared).map(({ partition }) => `${name}-${partition}`),
   );
 
-  const limits = ([...ADJUSTABLE, 'allowsLowerRackSpread'] as const).map((name) => [
-    executionSettings[name].kafkaName,
+  const limits = ([...ADJUSTABLE, 'allowsLowerRackSpread', 'diskCapacityThreshold'] as const).map((name) => [
+    { ...executionSettings, ...goalSettings }[name].kafkaName,
     String(settings[name]),
   ]);
   const disks = model.disks

@@ -2,6 +2,7 @@
 import { getOrInsert, listed, type Steps } from '@skarab/base';
 import { type ClusterSnapshot, isEstimated, NO_BROKER } from '../cluster/snapshot.ts';
 import { Bandwidth, demandsOf, HEADROOM, keyOf, NO_FOREIGN_RATES } from '../execution/bandwidth.ts';
+import { HIDDEN_ADVICE } from '../execution/outcome.ts';
 import type { ExecutionSettings } from '../execution-settings.ts';
 import { formatCount, formatRate } from '../format.ts';
 import type { Goal, Problem } from '../goals/goal.ts';
@@ -154,15 +155,19 @@ export function* collectWarnings(
   { removedBrokers, demotedBrokers }: RebalanceRequest,
 ): Steps<string[]> {
   const warnings: string[] = [];
-  for (const { state, isFrozen, isMember, canLead } of model.brokers) {
+  for (const { state, isFrozen, isMember, canLead, index } of model.brokers) {
     const advice = `To use it again, add it: skarab rebalance add ${state.id}`;
-    if (isFrozen && state.isAlive && removedBrokers?.includes(state.id))
-      warnings.push(`Broker ${state.id} was removed earlier, so it gets no replicas. ${advice}`);
+    if (isFrozen && state.isAlive && removedBrokers?.includes(state.id)) {
+      warnings.push(`Broker ${state.id} was removed earlier, so proposals give it no replicas. ${advice}`);
+      const count = model.load(index, Resource.REPLICAS);
+      if (count > 0)
+        warnings.push(`Broker ${state.id} has ${formatCount(count, 'replica')}. Remove it again before you stop it.`);
+    }
     if (isMember && !canLead && demotedBrokers?.includes(state.id))
       warnings.push(`Broker ${state.id} was demoted earlier, so it gets no leaders. ${advice}`);
   }
 
-  for (const { state, isFrozen, index } of model.brokers) {
+  for (const { state, isFrozen, isLeaving, index } of model.brokers) {
     const { id, isAlive, disks, unknownReplicas = 0 } = state;
     if (isFrozen && !isAlive && model.load(index, Resource.REPLICAS) > 0)
       warnings.push(`Broker ${id} is dead. Its replicas stay until you remove it or fix the offline replicas.`);
@@ -172,6 +177,8 @@ export function* collectWarnings(
       warnings.push(
         `Broker ${id} has ${formatCount(unknownReplicas, 'replica')} of topics that are new, deleted, or hidden by ACLs. They are left out.`,
       );
+    if (unknownReplicas > 0 && isLeaving)
+      warnings.push(`Broker ${id} will not be empty, so the execution will fail. ${HIDDEN_ADVICE}`);
   }
 
   const offline: string[] = [];

@@ -78,6 +78,31 @@ test('avoids removed and demoted brokers until they are added again', () => {
   assert.deepEqual([hasEffect(proposeFor(remove(2))), hasEffect(proposeFor(remove(3)))], [true, false]);
 });
 
+test('names a removed broker that has replicas again, or that a rack needs', () => {
+  const cluster = smallCluster(inRacks('aabb'), layout('02 13'));
+  const { warnings } = proposeNow(cluster, { operation: REBALANCE, removedBrokers: [3] });
+  assert.match(warnings.join(), /Broker 3 has 1 replica. Remove it again/);
+  const dead = smallCluster(inRacks('aaBb'), layout('02'));
+  assert.throws(
+    () => proposeNow(dead, { operation: remove(2), removedBrokers: [3] }),
+    /Broker 3 is up, but .* add it to use it again. To give up the rack/,
+  );
+});
+
+test('advises waiting if another tool is moving a partition to the broker that is to be removed', () => {
+  const moving = { replicas: [0, 1], reassignment: { adding: [1], removing: [0] } };
+  const cluster = smallCluster(times(3, {}), [{ replicas: [1], size: 9 }, moving]);
+  assert.throws(() => proposeNow(cluster, remove(1)), /t-1 must leave .* Wait for the end of that reassignment/);
+});
+
+test('promises neither a balance nor an empty broker while ACLs hide replicas', () => {
+  const cluster = withBrokers(smallCluster(times(2, {}), layout('0 1')), () => ({ unknownReplicas: 5 }));
+  assert.match(proposalLines(proposeNow(cluster, REBALANCE), 0).join(' '), /balance is unknown.* 10 replicas/);
+  const proposal = proposeNow(cluster, remove(1));
+  assert.match(proposal.warnings.join(), /Broker 1 will not be empty/);
+  assert.match(finishNow(findUnmet(proposal, cluster)).join(), /still has 6 replicas. Allow .* describe all topics/);
+});
+
 test("the rebalancer's own topic does not prevent a removal while another broker is excluded", () => {
   const cluster = smallCluster(times(4, {}), [{ topic: '__skarab_rebalancer', replicas: [0, 1, 2] }]);
   assert.deepEqual(proposeNow(cluster, { operation: remove(2), excludedBrokers: [3] }).moves[0]!.to, [0, 1]);

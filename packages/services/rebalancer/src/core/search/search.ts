@@ -102,7 +102,9 @@ function* improve(
         const action = yield* findAction(problem);
         if (action === undefined) break;
         reason ??= { goal: name, text: problem.text() };
-        action.apply(reason);
+        const { broker, isShortage } =
+          problem.receiver === undefined ? problem : { broker: problem.receiver, isShortage: true };
+        action.apply(reason, { broker, isShortage, countsLeaders: goal.movementTypes.includes('leader') });
         hasChanged = true;
       }
     }
