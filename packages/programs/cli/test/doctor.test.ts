@@ -44,12 +44,21 @@ test('describes a healthy cluster', async () => {
     findings.map(({ subject, status }) => `${subject} ${status}`),
     ['Port ok', 'Protocol ok', 'Cluster ok', 'Broker 1 ok', 'Clock ok', 'Topics ok', 'Settings ok'],
   );
+  assert.match(findings[1]!['text']!, /metadata\.version 4\.\d-IV\d$/);
 });
 
 test('reads the settings through any broker of a cluster', async () => {
   await using cluster = await startCluster({ brokers: 2 });
   for (const address of cluster.bootstrapServers.split(','))
     assert.doesNotMatch((await examine(address)).last['text']!, /cannot be read/);
+});
+
+test('reports a lost quorum if only the request to the controller times out', async () => {
+  await using cluster = await startCluster({ brokers: 1 });
+  cluster.faults.fail('DescribeQuorum', 'REQUEST_TIMED_OUT', 1);
+  const { code, findings } = await examine(cluster.bootstrapServers);
+  assert.equal(code, 1);
+  assert.match(findings.find(({ status }) => status === 'failed')!['text']!, /^no active controller/);
 });
 
 test('finds the step that fails, and says what to do', async () => {
@@ -181,6 +190,7 @@ test('suspects the client certificate, and not SASL, if the server demands one w
     'ssl.truststore.certificates': ca.cert.replaceAll('\n', ' '),
   });
   assert.match(last['advice']!, /client certificate/);
+  assert.match(last['text']!, /TLS error: tlsv13 alert certificate required$/);
 });
 
 test('checks the store that the properties of a node name, and says what is wrong', async () => {

@@ -39,6 +39,7 @@ export {
 } from './core/feature/feature.ts';
 export {
   isCordonedLogDirsSupported,
+  isKnownMetadataVersion,
   LATEST_PRODUCTION_METADATA_VERSION,
   METADATA_VERSION_FEATURE,
   metadataVersionName,

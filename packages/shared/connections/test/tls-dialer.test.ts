@@ -124,5 +124,5 @@ test('closes the connection after a record that cannot be decrypted', async (t) 
   t.after(() => damaging.close());
   await once(damaging, 'listening');
   const address = { host: '127.0.0.1', port: (damaging.address() as AddressInfo).port };
-  await assert.rejects(exchange(address, ca.cert), /closed: .*SSL routines/);
+  await assert.rejects(exchange(address, ca.cert), /closed: TLS error: [a-z ]+$/);
 });

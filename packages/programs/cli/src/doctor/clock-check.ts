@@ -3,7 +3,7 @@
  * which the quorum leader created it. Kafka's protocol reveals no other clock, unless a record is written.
  */
 
-import { systemClock } from '@skarab/base';
+import { systemClock, TransportError } from '@skarab/base';
 import type { ClientConnection } from '@skarab/connections';
 import {
   type DescribeQuorumResponse,
@@ -14,7 +14,7 @@ import {
   newDescribeQuorumRequestPartitionData,
   newDescribeQuorumRequestTopicData,
 } from '@skarab/protocol';
-import { type Finding, ok, warning } from './finding.ts';
+import { type Finding, failed, ok, warning } from './finding.ts';
 import { quorumFindings } from './quorum-check.ts';
 
 const METADATA_TOPIC = '__cluster_metadata';
@@ -25,8 +25,22 @@ export async function checkClockAndQuorum(connection: ClientConnection): Promise
   const partitions = [newDescribeQuorumRequestPartitionData()];
   const topics = [newDescribeQuorumRequestTopicData({ topicName: METADATA_TOPIC, partitions })];
   const sentMs = systemClock.nowMs();
-  const response = await connection.send(describeQuorumApi, newDescribeQuorumRequest({ topics }));
+  const response = await connection
+    .send(describeQuorumApi, newDescribeQuorumRequest({ topics }))
+    .catch((error: unknown) => {
+      if (!(error instanceof TransportError)) throw error;
+      return error;
+    });
+  // The broker has responded to other requests, and this is the only one that it forwards to the controller.
+  if (response instanceof TransportError) return [noController(response.message)];
+  if (response.errorCode === ErrorCode.REQUEST_TIMED_OUT) return [noController(errorName(response.errorCode))];
   return [clockFinding(response, sentMs, systemClock.nowMs()), ...quorumFindings(response)];
+}
+
+function noController(reason: string): Finding {
+  const advice =
+    'Start a majority of the controllers, and check that this broker can reach them. Until then no leader is elected, and what this broker says about the others may be stale.';
+  return failed('Quorum', `no active controller responds (${reason})`, advice);
 }
 
 /**

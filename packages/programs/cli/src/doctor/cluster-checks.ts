@@ -41,8 +41,10 @@ export async function checkCluster(
       async (broker) => findSharedAddress(broker, brokers) ?? checkAdvertised(broker, bootstrap, tls, timeoutMs),
     ),
   );
+  const configs = await checkConfigs(connection, metadata);
+  // Check the quorum last, because a request that times out closes the connection.
   const clock = await checkClockAndQuorum(connection);
-  return [cluster, ...addresses, ...clock, ...topicFindings(metadata), ...(await checkConfigs(connection, metadata))];
+  return [cluster, ...addresses, ...clock, ...topicFindings(metadata), ...configs];
 }
 
 type Broker = MetadataResponse['brokers'][number];

@@ -5,7 +5,8 @@
 import { ConfigError, systemClock, TransportError } from '@skarab/base';
 import { type Address, ClientConnection } from '@skarab/connections';
 import type { ClientSecurity } from '@skarab/connections/client-security';
-import { apiVersionsApi, newApiVersionsRequest } from '@skarab/protocol';
+import { isKnownMetadataVersion, metadataVersionName } from '@skarab/metadata';
+import { type ApiVersionsResponse, apiVersionsApi, metadataApi, newApiVersionsRequest } from '@skarab/protocol';
 import { checkCertificate } from './certificate-check.ts';
 import { checkCluster } from './cluster-checks.ts';
 import { type Finding, failed, ok } from './finding.ts';
@@ -38,9 +39,15 @@ export async function* examine(address: Address, client: ClientSecurity, timeout
 
   let isServed = false;
   try {
-    yield await describeVersions(connection);
+    const versions = await connection.send(apiVersionsApi, newApiVersionsRequest(SOFTWARE));
+    yield describeVersions(versions);
     isServed = true;
     if (client.sasl !== undefined) yield ok('Credentials', `accepted with ${client.sasl.mechanism}`);
+    if (!versions.apiKeys.some(({ apiKey }) => apiKey === metadataApi.key)) {
+      const advice = "Only nodes and --bootstrap-controller use it. Give the port of a broker's listener instead.";
+      yield failed('Cluster', 'this is a controller listener, which serves no clients', advice);
+      return;
+    }
     yield* await checkCluster(connection, address, client.tls, timeoutMs);
   } catch (error) {
     if (!(error instanceof TransportError)) throw error;
@@ -97,9 +104,12 @@ function authenticationAdvice(reason: string): string {
   return 'Check sasl.mechanism, and user name and password in sasl.jaas.config.';
 }
 
-async function describeVersions(connection: ClientConnection): Promise<Finding> {
-  const { finalizedFeatures, apiKeys } = await connection.send(apiVersionsApi, newApiVersionsRequest(SOFTWARE));
+function describeVersions({ finalizedFeatures, apiKeys }: ApiVersionsResponse): Finding {
   const metadata = finalizedFeatures.find(({ name }) => name === 'metadata.version');
-  const level = metadata === undefined ? '' : `, metadata.version ${metadata.maxVersionLevel}`;
+  const level = metadata === undefined ? '' : `, metadata.version ${nameOfLevel(metadata.maxVersionLevel)}`;
   return ok('Protocol', `Kafka, with ${apiKeys.length} APIs${level}`);
 }
+
+/** A newer Kafka can have a level whose name is unknown here. */
+const nameOfLevel = (level: number): string =>
+  isKnownMetadataVersion(level) ? metadataVersionName(level) : `level ${level}`;

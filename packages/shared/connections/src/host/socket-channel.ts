@@ -50,7 +50,7 @@ export function wrapSocket(
     // A reset before the connection is open comes from the TLS handshake, because a failed TCP connect has another
     // error code.
     const isHandshake = openEvent === 'secureConnect' && !isOpen && isReset(error);
-    failure = isHandshake ? 'closed during the TLS handshake: the listener may not use TLS' : error.message;
+    failure = isHandshake ? 'closed during the TLS handshake: the listener may not use TLS' : describeError(error);
     isRefused = isConnectionRefused(error);
     // With TLS 1.3, a server refuses a certificate after the handshake, but before its first response.
     isUntrusted = openEvent === 'secureConnect' && isTlsFailure(error) && socket.bytesRead === 0;
@@ -72,6 +72,12 @@ export function wrapSocket(
       socket.destroy();
     },
   };
+}
+
+/** Reduces a message of OpenSSL, which also has a thread ID and a source location, to its reason. */
+function describeError({ message }: Error): string {
+  const [, reason] = /:SSL routines:[^:]*:([^:]+):/.exec(message) ?? [];
+  return reason === undefined ? message : `TLS error: ${reason}`;
 }
 
 function isReset({ code }: NodeJS.ErrnoException): boolean {
