@@ -18,7 +18,10 @@ export class NodeLifecycle {
    * Returns why the node is not ready, or undefined if it is ready. This function is replaced once the node has
    * started, and again when the node stops.
    */
-  reasonNotReady: () => string | undefined = () => 'the node is starting';
+  reasonNotReady: () => string | undefined = () =>
+    `the node is starting${this.lastStartError === undefined ? '' : `; last error: ${this.lastStartError}`}`;
+  /** The latest error that the start keeps retrying, if only an operator can fix it. */
+  lastStartError: string | undefined;
   readonly #end = Promise.withResolvers<void>();
   readonly #clock: Clock;
   readonly #logger: Logger;

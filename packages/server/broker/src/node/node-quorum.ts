@@ -83,7 +83,9 @@ export async function joinQuorum(environment: NodeEnvironment, lifecycle: NodeLi
   lifecycle.onStop(() => controller.close());
 
   const failureDetector = new BrokerFailureDetector(metadata, dialer, clock);
-  transport.onErrorCode = createRejectionLog(environment.clock, environment.logger.child({ component: 'raft' }));
+  transport.onErrorCode = createRejectionLog(clock, environment.logger.child({ component: 'raft' }), (line) => {
+    lifecycle.lastStartError = line;
+  });
   transport.onRefused = (peerId) => failureDetector.suspectRegistered(peerId);
   metadata.install(controller);
   if (!config.current.processRoles.has('broker'))
@@ -99,6 +101,7 @@ export async function joinQuorum(environment: NodeEnvironment, lifecycle: NodeLi
   }
 
   await metadata.start(controller.api);
+  lifecycle.lastStartError = undefined;
   return { metadata, controller, isQuorumPossible };
 }
 

@@ -27,7 +27,7 @@ export class RaftChannels implements RaftTransport {
    */
   onRefused: (nodeId: number) => void = () => {};
   /** Called for each response with a top-level error. */
-  onErrorCode: (nodeId: number, errorCode: ErrorCode) => void = () => {};
+  onErrorCode: (peer: NodeAddress, errorCode: ErrorCode) => void = () => {};
   /** The peers by node ID. Bootstrap servers have negative IDs. */
   readonly #peers = new Map<number, Peer>();
 
@@ -43,7 +43,7 @@ export class RaftChannels implements RaftTransport {
       const response = await this.#peer(destination).channel.send(api, message, timeoutMs);
       this.#traffic.responses++;
       const { errorCode } = response as { readonly errorCode?: ErrorCode };
-      if (errorCode) this.onErrorCode(destination.nodeId, errorCode);
+      if (errorCode) this.onErrorCode(destination, errorCode);
       return { apiKey, message: response } as RaftResponse;
     } catch (error) {
       if (error instanceof KafkaError && error.code === 'REFUSED') this.onRefused(destination.nodeId);

@@ -7,17 +7,17 @@ import { createRejectionLog } from './rejection-log.ts';
 
 test('logs a wrong cluster ID and a missing ACL, but not on every retry', () => {
   const [clock, lines] = [new ManualClock(0), [] as string[]];
-  const log = createRejectionLog(clock, { ...silentLogger, error: (_fields, line) => lines.push(line) });
+  const log = createRejectionLog(clock, { ...silentLogger, error: (_fields, line) => lines.push(line) }, () => {});
   for (const errorCode of [
     ErrorCode.NOT_LEADER_OR_FOLLOWER,
     ErrorCode.INCONSISTENT_CLUSTER_ID,
     ErrorCode.INCONSISTENT_CLUSTER_ID,
   ])
-    log(2, errorCode);
+    log({ nodeId: 2, host: 'b', port: 9093 }, errorCode);
   clock.advance(3_600_000);
-  log(3, ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+  log({ nodeId: -3, host: 'c', port: 9093 }, ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
 
   assert.equal(lines.length, 2);
-  assert.match(lines[0]!, /^node 2 .*different cluster IDs/);
-  assert.match(lines[1]!, /^node 3 .*CLUSTER_ACTION/);
+  assert.match(lines[0]!, /^node 2 at b:9093 .*different cluster IDs/);
+  assert.match(lines[1]!, /^the controller at c:9093 .*CLUSTER_ACTION/);
 });

@@ -4,6 +4,7 @@
  */
 import type { Clock, Logger } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
+import type { NodeAddress } from '@skarab/raft';
 
 const LOG_INTERVAL_MS = 10_000;
 
@@ -19,13 +20,23 @@ const ADVICE: ReadonlyMap<ErrorCode, string> = new Map([
   ],
 ]);
 
-/** Returns a function to call with the error code of each response. The function logs rejections at a limited rate. */
-export function createRejectionLog(clock: Clock, logger: Logger): (nodeId: number, errorCode: ErrorCode) => void {
+/**
+ * Returns a function to call with the error code of each response. The function logs rejections at a limited rate, and
+ * passes each logged line to `onLogged`.
+ */
+export function createRejectionLog(
+  clock: Clock,
+  logger: Logger,
+  onLogged: (line: string) => void,
+): (peer: NodeAddress, errorCode: ErrorCode) => void {
   let nextMs = Number.NEGATIVE_INFINITY;
-  return (nodeId, errorCode) => {
+  return ({ nodeId, host, port }, errorCode) => {
     const advice = ADVICE.get(errorCode);
     if (advice === undefined || clock.monotonicMs() < nextMs) return;
     nextMs = clock.monotonicMs() + LOG_INTERVAL_MS;
-    logger.error({}, `node ${nodeId} denies the requests of this node: ${advice}`);
+    // A bootstrap server has a negative placeholder for its ID.
+    const line = `${nodeId < 0 ? 'the controller' : `node ${nodeId}`} at ${host}:${port} denies the requests of this node: ${advice}`;
+    logger.error({}, line);
+    onLogged(line);
   };
 }
