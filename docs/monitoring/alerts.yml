@@ -194,10 +194,10 @@ groups:
           summary: "A PVC of the Kafka {{ $labels.resource_namespace }}/{{ $labels.name }} is deleted when its pod stops"
           runbook: docs/monitoring/README.md#kafkavolumemarkedfordeletion
       - alert: KafkaCertificateExpiring
-        expr: (strimzi_certificate_expiration_timestamp_ms / 1000 or skarab_operator_certificate_expiration_timestamp_seconds) - time() < 14 * 86400
+        expr: (skarab_listener_certificate_expiration_timestamp_seconds or strimzi_certificate_expiration_timestamp_ms / 1000 or skarab_operator_certificate_expiration_timestamp_seconds) - time() < 14 * 86400
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: "The certificate {{ $labels.cluster }}{{ $labels.secret }} {{ $labels.type }}{{ $labels.key }} expires in {{ $value | humanizeDuration }}"
+          summary: "The certificate {{ $labels.cluster }}{{ $labels.secret }}{{ if $labels.listener }}of {{ $labels.instance }}{{ end }} {{ $labels.type }}{{ $labels.key }}{{ $labels.listener }} expires in {{ $value | humanizeDuration }}"
           runbook: docs/monitoring/README.md#kafkacertificateexpiring

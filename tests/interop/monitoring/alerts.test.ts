@@ -45,6 +45,7 @@ const healthy: Situation = {
   'strimzi_resource_state{name="a", reason="Pods"}': '_x80 0x9',
   'strimzi_certificate_expiration_timestamp_ms{type="cluster-ca"}': '2000000000x90',
   'skarab_operator_certificate_expiration_timestamp_seconds{secret="a"}': '2000000x90',
+  'skarab_listener_certificate_expiration_timestamp_seconds{listener="A"}': '2000000x90',
 };
 
 /** By alert: what differs from the healthy situation. */
@@ -104,6 +105,8 @@ test('each alert fires in its situation and has a paragraph in the runbook', asy
   const runbook = await readFile(join(monitoring, 'README.md'), 'utf8');
   for (const name of names) assert.match(runbook, new RegExp(`^### ${name}$`, 'm'));
   const tests = Object.entries(situations).map(([alert, situation]) => testOf(situation, [alert]));
+  const ofNode = { 'skarab_listener_certificate_expiration_timestamp_seconds{listener="A"}': '1000000x90' };
+  tests.push(testOf(ofNode, ['KafkaCertificateExpiring']));
   const file = join(await scratchDirectory(t), 'tests.json');
   await writeFile(
     file,

@@ -13,6 +13,7 @@ import { ChannelTraffic } from '../quorum/channel-traffic.ts';
 import { addTieringMetrics, type TieringMetricsDependencies } from '../tiering/tiering-metrics.ts';
 import { countAuthentications } from './authentication-metrics.ts';
 import { addBrokerMetrics, type BrokerMetricsDependencies } from './broker-metrics.ts';
+import { addCertificateMetrics } from './certificate-metrics.ts';
 import { countClientMetrics } from './client-metrics-counts.ts';
 import { addConnectionMetrics } from './connection-metrics.ts';
 import { ControllerMetrics } from './controller-metrics.ts';
@@ -49,6 +50,7 @@ export function metricsCatalogue(): MetricsRegistry {
     () => 0,
   );
 
+  addCertificateMetrics(metrics, () => []);
   addThreadMetrics(metrics, () => []);
   opaMetrics(metrics);
   const requests = new RequestMetrics(metrics);

@@ -25,6 +25,7 @@ import { DiskStorage, type Storage, separateDisks } from '@skarab/storage';
 import { MetricsRegistry } from '@skarab/telemetry';
 import type { TraceSettings } from '@skarab/telemetry/export';
 import type { RequestInterceptor } from '../dispatch/dispatcher.ts';
+import { addCertificateMetrics } from '../metrics/certificate-metrics.ts';
 import type { NameService } from '../readiness/advertised-name-check.ts';
 import { LoginContexts } from '../security/login-contexts.ts';
 import { NodeTls } from '../security/node-tls.ts';
@@ -122,6 +123,7 @@ export class KafkaNode {
         ? undefined
         : new NodeThreads({ cores, config: dynamicConfig, onFailed, metrics, clock, logger });
     const tls = new NodeTls({ config: dynamicConfig, threads, dialer, clock, logger });
+    addCertificateMetrics(metrics, () => tls.uses);
 
     const environment: NodeEnvironment = {
       ...identity,

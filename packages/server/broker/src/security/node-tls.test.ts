@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +9,8 @@ import { ManualClock } from '@skarab/base/testing';
 import { BrokerConfig, DynamicBrokerConfig } from '@skarab/config';
 import { tcpDialer } from '@skarab/connections';
 import { CertificateAuthority } from '@skarab/network/testing';
+import { MetricsRegistry, renderPrometheus } from '@skarab/telemetry';
+import { addCertificateMetrics } from '../metrics/certificate-metrics.ts';
 import { NodeTls } from './node-tls.ts';
 
 const ca = new CertificateAuthority('test CA');
@@ -99,6 +102,24 @@ test('keeps its certificates on all listeners if the new one has expired, or its
       'cannot use the new certificates; the previous ones remain in use',
       'a certificate expires soon; clients will then be unable to connect',
     ]);
+  }
+});
+
+test('the metric shows the expiry of the certificate in use, and not that of a rejected renewal', (t) => {
+  const { tls, clock, file } = setUp(t);
+  const metrics = new MetricsRegistry();
+  addCertificateMetrics(metrics, () => tls.uses);
+  const renewed = ca.issue('broker', ['localhost'], 100 * 86_400_000);
+  const value = new X509Certificate(renewed.cert).validToDate.getTime() / 1000;
+
+  for (const { key, cert } of [renewed, ca.issue('broker', ['elsewhere'], 200 * 86_400_000)]) {
+    writeFileSync(file, key + cert);
+    clock.advance(CHECK_MS);
+    clock.advance(CHECK_MS);
+    assert.match(
+      [...renderPrometheus(metrics, () => 0)].join(''),
+      new RegExp(`_timestamp_seconds\\{listener="SSL"\\} ${value}$`, 'm'),
+    );
   }
 });
 

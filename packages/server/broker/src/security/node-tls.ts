@@ -62,6 +62,11 @@ export class NodeTls {
     });
   }
 
+  /** The listeners and outgoing connections that currently use TLS. */
+  get uses(): readonly TlsUse[] {
+    return this.#uses;
+  }
+
   /**
    * Returns the TLS transport of one of this node's listeners, or undefined if the listener has no TLS.
    * `onAuthenticated` is called after each failed handshake. After a successful handshake, it is called only if no SASL
