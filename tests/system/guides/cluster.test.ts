@@ -19,7 +19,10 @@ test('the guides deploy, upgrade, repair, back up and restore a cluster of three
 });
 
 test('the security guide gives a cluster with TLS, SASL and ACLs', async (t) => {
-  const { follow } = await threeMachines(t);
+  const { follow, admin, nodes } = await threeMachines(t);
   await follow(deployment.filter(({ section }) => /^[1-4]\. /.test(section)));
   await follow(readSteps('docs/deploy/security.md'));
+  await admin.shell('! skarab doctor "$HOST1:9093" --command-config admin.properties', 'this is a controller listener');
+  const expiry = 'skarab_listener_certificate_expiration_timestamp_seconds{listener="CONTROLLER"}';
+  await nodes[0]!.shell('curl "http://$NODE_HOST:9404/metrics"', expiry);
 });

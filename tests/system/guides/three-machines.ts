@@ -1,5 +1,6 @@
 /**
  * The machines of the guides to a cluster: three nodes, each with a loopback address of its own, and the admin machine.
+ * A spare machine can become node 4.
  */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
@@ -9,6 +10,7 @@ import { freePort } from '../../harness/ports.ts';
 export interface ThreeMachines {
   readonly admin: Machine;
   readonly nodes: readonly Machine[];
+  readonly spare: Machine;
   /** Runs each step on the machines that its first line names. */
   follow(steps: readonly Step[]): Promise<void>;
 }
@@ -21,7 +23,7 @@ export async function threeMachines(t: TestContext): Promise<ThreeMachines> {
         async (port) => [new RegExp(`\\b${port}\\b`, 'g'), `${await freePort()}`] as const,
       ),
     )),
-    ...ids.map((id) => [`kafka${id}.example.com`, `127.0.0.${id}`] as const),
+    ...[...ids, 4].map((id) => [`kafka${id}.example.com`, `127.0.0.${id}`] as const),
     ['/opt/skarab', root],
     ['/etc/skarab', '~/etc'],
     ['/var/lib/skarab', '~/lib'],
@@ -32,13 +34,16 @@ export async function threeMachines(t: TestContext): Promise<ThreeMachines> {
   const nodes = ids.map((id) =>
     createMachine(`127.0.0.${id}`, [['NODE_ID=1 NODE_HOST=$HOST1', `NODE_ID=${id} NODE_HOST=$HOST${id}`], ...shared]),
   );
+  const spare = createMachine('127.0.0.4', shared);
 
   const places: Readonly<Record<string, readonly Machine[]>> = {
     'the admin machine': [admin],
     'each node': nodes,
     'all four machines': [admin, ...nodes],
+    'all four nodes': [...nodes, spare],
     'node 1': nodes.slice(0, 1),
     'node 3': nodes.slice(2),
+    'node 4': [spare],
   };
 
   async function follow(steps: readonly Step[]): Promise<void> {
@@ -49,5 +54,5 @@ export async function threeMachines(t: TestContext): Promise<ThreeMachines> {
     }
   }
 
-  return { admin, nodes, follow };
+  return { admin, nodes, spare, follow };
 }
