@@ -33,7 +33,7 @@ export function* buildOptimizationOptions(
 
   const both = named.find((id) => excludedBrokers.includes(id));
   if (both !== undefined) throw invalidRequest(`Broker ${both} is excluded, so the operation cannot change it`);
-  if (operation.kind === 'add-brokers') checkAlive(snapshot, named);
+  if (operation.kind === 'add-brokers') checkOpen(snapshot, named);
   checkDisks(snapshot, disks);
   const leaving = new Set(leavingBrokers(snapshot, operation));
 
@@ -123,6 +123,13 @@ function checkBrokers({ brokers }: ClusterSnapshot, ids: readonly number[]): voi
 function checkAlive({ brokers }: ClusterSnapshot, ids: readonly number[]): void {
   const dead = brokers.find(({ id, disks }) => ids.includes(id) && disks.length === 0);
   if (dead !== undefined) throw invalidRequest(`Broker ${dead.id} does not respond. Start it, and try again`);
+}
+
+function checkOpen(snapshot: ClusterSnapshot, ids: readonly number[]): void {
+  checkAlive(snapshot, ids);
+  const closed = snapshot.brokers.find(({ id, disks }) => ids.includes(id) && disks.every((disk) => disk.isCordoned));
+  if (closed !== undefined)
+    throw invalidRequest(`Broker ${closed.id} is cordoned. Delete its cordoned.log.dirs, and try again`);
 }
 
 function checkDisks(snapshot: ClusterSnapshot, named: readonly DiskName[]): void {

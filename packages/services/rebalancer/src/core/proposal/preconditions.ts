@@ -16,7 +16,7 @@ import {
   sizeOf,
   targetReplicasOf,
 } from '../cluster/snapshot.ts';
-import { orderMoves } from './order.ts';
+import { diskKey, orderMoves } from './order.ts';
 import { type Move, nameOf, type Preconditions, type Proposal, type RememberedBrokers } from './proposal.ts';
 
 export function* buildPreconditions(
@@ -50,12 +50,19 @@ export function* findStaleness(
   }
 
   const topics = new Map(snapshot.topics.map((topic) => [topic.id, topic]));
+  const cordoned = new Set(
+    snapshot.brokers.flatMap(({ id, disks }) =>
+      disks.filter(({ isCordoned }) => isCordoned).map(({ path }) => diskKey({ brokerId: id, path })),
+    ),
+  );
   const resized: Move[] = [];
   for (const move of moves) {
     const state = topics.get(move.topicId)?.partitions[move.partition];
     if (state === undefined) return `the topic ${move.topic} has been deleted`;
     if (state.reassignment !== undefined || !isSameList(state.replicas, move.from))
       return `${nameOf(move)} has been reassigned`;
+    const closed = move.copies.find((copy) => cordoned.has(diskKey(copy)));
+    if (closed !== undefined) return `the disk ${closed.path} of broker ${closed.brokerId} has been cordoned`;
     if (resized.push({ ...move, size: sizeOf(state) }) % 512 === 0) yield;
   }
 

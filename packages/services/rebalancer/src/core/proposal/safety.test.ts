@@ -103,6 +103,15 @@ test('promises neither a balance nor an empty broker while ACLs hide replicas', 
   assert.match(finishNow(findUnmet(proposal, cluster)).join(), /still has 6 replicas. Allow .* describe all topics/);
 });
 
+test('a cordoned broker cannot be added, and makes a plan that fills it stale', () => {
+  const cluster = smallCluster(times(2, {}), layout('0 0'));
+  const add = { kind: 'add-brokers', brokers: [1] } as const;
+  const cordoned = withBrokers(cluster, ({ disks }) => ({ disks: [{ ...disks[0]!, isCordoned: true }] }));
+  assert.throws(() => proposeNow(cordoned, add), /Broker 1 is cordoned/);
+  const change = finishNow(findStaleness(proposeNow(cluster, add), cordoned, NONE_REMEMBERED, 0.8));
+  assert.equal(change, 'the disk /0 of broker 1 has been cordoned');
+});
+
 test("the rebalancer's own topic does not prevent a removal while another broker is excluded", () => {
   const cluster = smallCluster(times(4, {}), [{ topic: '__skarab_rebalancer', replicas: [0, 1, 2] }]);
   assert.deepEqual(proposeNow(cluster, { operation: remove(2), excludedBrokers: [3] }).moves[0]!.to, [0, 1]);
