@@ -11,7 +11,8 @@ import {
 } from '@skarab/service';
 import { anomalySettings } from '../core/anomaly-settings.ts';
 import { rebalancerService } from '../definition.ts';
-import { capacitySettings, readCapacityFile } from '../host/capacity-file.ts';
+import { readCapacityFile } from '../host/capacity-file.ts';
+import { capacitySettings } from '../host/capacity-settings.ts';
 import { CLIENT_PREFIX, clientProperties } from '../host/client-properties.ts';
 import { engineSettings, Rebalancer } from '../host/rebalancer.ts';
 import { renderError } from '../rest/responses.ts';
