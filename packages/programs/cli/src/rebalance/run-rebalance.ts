@@ -33,8 +33,13 @@ const LISTED_MOVES = 20;
 const REDRAW_MS = 200;
 const CAPACITY_FILE = 'capacity.config.file';
 const SETTING_NAMES = [...Object.values(engineSettings).map(({ kafkaName }) => kafkaName), CAPACITY_FILE];
-const AFTER_REMOVAL =
-  'New topics can still get replicas on a removed broker, until you cordon it (cordoned.log.dirs=*) or unregister it.';
+/** What can undo a successful removal, by operation. */
+const AFTER_REMOVAL: Readonly<Record<string, string>> = {
+  'remove-brokers':
+    'New topics can still get replicas on a removed broker, until you cordon it (cordoned.log.dirs=*) or unregister it.',
+  'remove-disks':
+    'New topics and later proposals can fill an emptied disk again, until you add it to cordoned.log.dirs or take it out of log.dirs.',
+};
 const SAMPLE_MS = 10_000;
 
 /** Resolves with the exit code. */
@@ -278,7 +283,9 @@ const originLines = ({ operation, origin, startedMs }: ExecutionStatus): string[
 const statusLines = (status: ExecutionStatus): string[] => [
   ...wrapLine(formatStatus(status)),
   ...status.notes.flatMap((note) => wrapLine(note, '! ')),
-  ...(status.operation === 'remove-brokers' && status.state === 'succeeded' ? wrapLine(AFTER_REMOVAL, '! ') : []),
+  ...(status.state === 'succeeded' && status.operation in AFTER_REMOVAL
+    ? wrapLine(AFTER_REMOVAL[status.operation]!, '! ')
+    : []),
 ];
 
 function report(status: ExecutionStatus | undefined, { json }: Values, { stdout }: ProgramContext): void {

@@ -57,10 +57,14 @@ const PLAN = v.object({
   warnings: NAMES,
 });
 
+const EDITED = 'The moves of this plan have been edited. Its brokers, goals and totals still describe the original.';
+
 /** @throws RebalanceError if the JSON is no valid proposal. */
 export function parsePlan(json: string): Proposal {
   const reject = (problem: string): never => {
-    throw invalidRequest(`The file is not a valid plan: ${problem}. Save a new one with --save`);
+    throw invalidRequest(
+      `The file is not a valid plan: ${problem}. Only a file from skarab rebalance --save can be applied`,
+    );
   };
 
   const { issues } = v.safeParse(v.pipe(v.string(), v.parseJson(), PLAN), json, { abortEarly: true });
@@ -73,7 +77,13 @@ export function parsePlan(json: string): Proposal {
     if (problem !== undefined) reject(`${nameOf(move)} ${problem}`);
     names.add(nameOf(move));
   }
-  return proposal;
+  return matchesTotals(proposal) ? proposal : { ...proposal, warnings: [...proposal.warnings, EDITED] };
+}
+
+function matchesTotals({ moves, totals }: Proposal): boolean {
+  const copies = moves.reduce((sum, move) => sum + move.copies.length, 0);
+  const reorders = moves.filter(({ copies, from, to }) => copies.length === 0 && from.length === to.length);
+  return copies === totals.replicaMoves + totals.diskMoves && reorders.length === totals.leaderMoves;
 }
 
 function findContradiction(move: Move): string | undefined {

@@ -183,12 +183,20 @@ export function* collectWarnings(
 
   const offline: string[] = [];
   const reassigning: string[] = [];
-  for (const [partition, { leader, reassignment }] of model.partitions.entries()) {
+  const withoutSpare = new Set<string>();
+  for (const [partition, { leader, reassignment, replicas }] of model.partitions.entries()) {
+    const { name, minInSyncReplicas } = model.topics[model.topicOf[partition]!]!;
+    const factor = model.firstReplica[partition + 1]! - model.firstReplica[partition]!;
+    if (reassignment === undefined && factor < replicas.length && factor <= minInSyncReplicas) withoutSpare.add(name);
     if (leader === NO_BROKER) offline.push(model.nameOf(partition));
     if (reassignment !== undefined) reassigning.push(model.nameOf(partition));
     if (partition % 4096 === 0) yield;
   }
 
+  if (withoutSpare.size > 0)
+    warnings.push(
+      `These topics will have only min.insync.replicas replicas, so the restart of one broker will stop writes with acks=all: ${listed([...withoutSpare], ', ')}.`,
+    );
   if (offline.length > 0)
     warnings.push(`These partitions have no leader, and cannot move until they have one: ${listed(offline, ', ')}.`);
   if (reassigning.length > 0)

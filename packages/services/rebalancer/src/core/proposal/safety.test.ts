@@ -112,6 +112,15 @@ test('a cordoned broker cannot be added, and makes a plan that fills it stale', 
   assert.equal(change, 'the disk /0 of broker 1 has been cordoned');
 });
 
+test('warns of a replication factor that leaves no spare replica, and of a plan whose moves were edited', () => {
+  const cluster = smallCluster(times(4, {}), layout('012 012'), 2);
+  const lowered = proposeNow(cluster, { kind: 'change-replication-factor', changes: [{ topics: 't', factor: 2 }] });
+  assert.match(lowered.warnings.join(), /will stop writes with acks=all: t\./);
+  const plan = proposeNow(cluster, remove(0));
+  assert.deepEqual(parsePlan(JSON.stringify(plan)).warnings, []);
+  assert.match(parsePlan(JSON.stringify({ ...plan, moves: plan.moves.slice(1) })).warnings.join(), /have been edited/);
+});
+
 test("the rebalancer's own topic does not prevent a removal while another broker is excluded", () => {
   const cluster = smallCluster(times(4, {}), [{ topic: '__skarab_rebalancer', replicas: [0, 1, 2] }]);
   assert.deepEqual(proposeNow(cluster, { operation: remove(2), excludedBrokers: [3] }).moves[0]!.to, [0, 1]);
