@@ -44,7 +44,7 @@ export const anomalySettings = {
   deadHealingMs: integer('broker.failure.self.healing.threshold.ms', 1_800_000),
   /**
    * How long an anomaly other than a dead broker must last before self-healing starts. It is also the time between two
-   * attempts for the same anomaly.
+   * attempts for the same anomaly, and the pause of all self-healing after a stop.
    */
   healingMs: integer('self.healing.threshold.ms', 600_000),
   /**

@@ -129,6 +129,7 @@ export class Monitor {
     for (const anomaly of ended) this.#report('ended', anomaly, `This has ended: ${anomaly.finding.text}`);
     await this.webhook?.flush(signal);
 
+    if (this.execution?.status.state === 'stopped') this.anomalies.onStopped(this.execution.status.id, clock.nowMs());
     const due = this.anomalies.nextToHeal(clock.nowMs());
     if (due === undefined || (this.execution !== undefined && !hasEnded(this.execution.status))) return;
     await this.#heal(due);

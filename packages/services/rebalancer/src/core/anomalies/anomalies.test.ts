@@ -63,3 +63,14 @@ test('reports an anomaly once it has lasted, and heals it later and only if that
   assert.equal(dueAt({ heals: true }, 1_799_999), false);
   assert.equal(dueAt({ heals: true }, 1_800_000), true);
 });
+
+test('self-healing pauses after a stop, however long the stopped execution has run', () => {
+  const anomalies = new AnomalyTracker(resolveSettings(anomalySettings, { heals: true }));
+  for (const atMs of [0, 60_000]) anomalies.update(find(withDead).slice(0, 1), atMs);
+  anomalies.onHealing(anomalies.nextToHeal(1_800_000)!, 1_800_000, true);
+  const isDue = [5_000_000, 5_599_999, 5_600_000].map((nowMs) => {
+    anomalies.onStopped('first', nowMs);
+    return anomalies.nextToHeal(nowMs) !== undefined;
+  });
+  assert.deepEqual(isDue, [false, false, true]);
+});

@@ -34,6 +34,7 @@ export class AnomalyTracker {
   readonly history = new Map<AnomalyKind, { count: number; firstMs: number; lastMs: number }>();
   readonly #settings: AnomalySettings;
   #current = new Map<string, Anomaly>();
+  #lastStop: { readonly executionId: string; readonly seenMs: number } | undefined;
 
   constructor(settings: AnomalySettings) {
     this.#settings = settings;
@@ -83,9 +84,15 @@ export class AnomalyTracker {
     if (hasStarted) this.healings.waitedMs += atMs - anomaly.sinceMs;
   }
 
+  /** Pauses all self-healing, which would otherwise start the moves again that someone has just stopped. */
+  onStopped(executionId: string, nowMs: number): void {
+    if (this.#lastStop?.executionId !== executionId) this.#lastStop = { executionId, seenMs: nowMs };
+  }
+
   /** Returns the most urgent anomaly that may be healed now. */
   nextToHeal(nowMs: number): Anomaly | undefined {
     const { deadHealingMs, healingMs } = this.#settings;
+    if (this.#lastStop !== undefined && nowMs - this.#lastStop.seenMs < healingMs) return undefined;
     const isDue = ({ finding: { kind, fix }, sinceMs, healing }: Anomaly): boolean =>
       fix !== undefined &&
       this.mayHeal(kind) &&
