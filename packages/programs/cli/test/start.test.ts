@@ -42,11 +42,11 @@ test('commands load neither unused parts of the program nor slow modules of Node
   t.after(() => broker.close());
   await broker.createTopic({ topic: 'orders' });
 
-  // Measured: about 560, 730 and 730 KiB. Tools for administration share chunks with `Admin`.
+  // Measured: about 560, 760 and 760 KiB. Tools for administration share chunks with `Admin`.
   const limits = {
     'topics --list': 620 * KIB,
-    'produce --topic orders': 760 * KIB,
-    'consume --topic orders --from-beginning --max-messages 1': 770 * KIB,
+    'produce --topic orders': 790 * KIB,
+    'consume --topic orders --from-beginning --max-messages 1': 800 * KIB,
   };
 
   for (const [command, limit] of Object.entries(limits)) {

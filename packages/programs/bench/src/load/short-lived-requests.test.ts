@@ -18,6 +18,8 @@ import { ServerNode } from '../systems/server-node.ts';
 const PARTITIONS = 12;
 const BATCHES_PER_PARTITION = 100;
 const SECONDS = 4;
+const MAX_ROUNDS = 20;
+const MIN_SCAVENGES = 25;
 /** Of the roughly 3 MiB between two collections. The bug made 0.7 MiB survive. */
 const MAX_SURVIVING_MIB = 0.3;
 const TRACE_COLLECTIONS = 'import{setFlagsFromString}from"node:v8";setFlagsFromString("--trace-gc")';
@@ -49,11 +51,17 @@ test('the objects of produce and fetch requests do not survive a collection', as
   const marks = { onBegin: () => {}, onEnd: () => {} };
   const log = (): string => readFileSync(files!.logFile, 'utf8');
   const options = { ...load, seconds: SECONDS, requests: Number.POSITIVE_INFINITY };
-  await rawProduce({ ...options, version: client.versionOf(produceApi) }, -1, marks);
-
-  const produced = log();
-  await rawFetch({ ...options, version: client.versionOf(fetchApi) }, BATCHES_PER_PARTITION, marks);
-  const surviving = [produced, log().slice(produced.length)].map(survivingMiB);
+  // A busy machine serves fewer requests in a round, so the rounds continue until there are enough collections.
+  const measure = async (round: () => Promise<unknown>): Promise<number> => {
+    const start = log().length;
+    for (let count = 0; count < MAX_ROUNDS && log().slice(start).split('Scavenge').length < MIN_SCAVENGES; count++)
+      await round();
+    return survivingMiB(log().slice(start));
+  };
+  const surviving = [
+    await measure(() => rawProduce({ ...options, version: client.versionOf(produceApi) }, -1, marks)),
+    await measure(() => rawFetch({ ...options, version: client.versionOf(fetchApi) }, BATCHES_PER_PARTITION, marks)),
+  ];
   t.diagnostic(`surviving MiB: ${surviving.join(', ')}`);
   assert.ok(Math.max(...surviving) < MAX_SURVIVING_MIB, `surviving MiB: ${surviving.join(', ')}`);
 });
