@@ -31,7 +31,7 @@ const OFFSETS_TIMEOUT_MS = 5000;
 type Logs = ReadonlyMap<string, TopicPartition & { readonly topicId: Uuid; readonly log: PartitionLog | undefined }>;
 
 /** Returns the partitions of the matching topics by `topic-partition`. A partition without a leader has no log. */
-export async function readLogs(admin: Admin, isTopic: (name: string) => boolean, signal: AbortSignal): Promise<Logs> {
+async function readLogs(admin: Admin, isTopic: (name: string) => boolean, signal: AbortSignal): Promise<Logs> {
   const names = (await admin.listTopics({ signal })).map(({ name }) => name).filter(isTopic);
   const partitions = (await admin.describeTopics(names.sort(), { signal })).flatMap(
     ({ name: topic, topicId, partitions }) => partitions.map(({ partition }) => ({ topic, partition, topicId })),
