@@ -187,7 +187,7 @@ groups:
           summary: "The {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} is not ready"
           runbook: docs/monitoring/README.md#kafkaresourcenotready
       - alert: KafkaVolumeMarkedForDeletion
-        expr: strimzi_resource_state{reason="VolumeMarkedForDeletion"} == 0
+        expr: skarab_operator_pvcs_marked_for_deletion > 0
         labels:
           severity: critical
         annotations:

@@ -77,7 +77,7 @@ const situations: Readonly<Record<string, Situation>> = {
     'skarab_operator_leader{instance="b"}': '0x10',
   },
   KafkaResourceNotReady: { 'strimzi_resource_state{name="a", reason="Pods"}': '0x90' },
-  KafkaVolumeMarkedForDeletion: { 'strimzi_resource_state{name="b", reason="VolumeMarkedForDeletion"}': '_x89 0x1' },
+  KafkaVolumeMarkedForDeletion: { 'skarab_operator_pvcs_marked_for_deletion{name="b"}': '0x89 1x1' },
   KafkaCertificateExpiring: { 'strimzi_certificate_expiration_timestamp_ms{type="cluster-ca"}': '1000000000x90' },
 };
 

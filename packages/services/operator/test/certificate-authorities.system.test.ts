@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
 import { certificatesIn } from '@skarab/security';
-import { PVC, SECRET } from '../src/core/kinds.ts';
+import { EVENT, PVC, SECRET } from '../src/core/kinds.ts';
 import { secretData, secretText } from '../src/core/secrets.ts';
 import { Pki } from '../src/host/pki.ts';
 import { World } from './simulator/world.ts';
@@ -107,6 +107,25 @@ test("a user's own CA is used and replaced, and its Secrets are never written", 
     world.api.writes.filter((write) => /c-cluster-ca(-cert)?$/.test(write)),
     [],
   );
+});
+
+test('a CA that is restored too late is overwritten with a warning, and can be brought back as the manual says', async (t) => {
+  const world = await World.withCluster(t, {}, {}, { killsOperator: false });
+  const signer = await new Pki(world.clock, seededRandom(2), 'ec').newSigner(
+    { commonName: 'old', organization: 'us' },
+    YEAR_MS,
+  );
+  const restore = (): void => {
+    world.put(SECRET, 'c-cluster-ca', { data: secretData({ 'ca.key': signer.key }) });
+    world.put(SECRET, 'c-cluster-ca-cert', { data: secretData({ 'ca.crt': signer.pem }) });
+  };
+  restore();
+  await world.until(() => JSON.stringify(world.api.all(EVENT)).includes('SecretOverwritten'));
+
+  world.applyKafka({ clusterCa: { generateCertificateAuthority: false } });
+  await world.run(5);
+  restore();
+  await world.until(() => world.state === 'Ready' && textOf(world, 'c-a-0', 'cluster-ca.crt') === signer.pem);
 });
 
 test('an object of another owner is neither changed nor used', async (t) => {

@@ -83,6 +83,16 @@ test('a pod whose PVC is marked for deletion is neither restarted nor evicted, e
   });
 });
 
+test('a PVC that is marked for deletion while its Kafka is paused stops evictions, and shows in a metric', async (t) => {
+  const world = await World.withCluster(t, {}, {}, CALM);
+  world.annotate(KAFKA, 'c', 'strimzi.io/pause-reconciliation');
+  await world.untilState(/ReconciliationPaused/);
+  world.api.remove(world.find(PVC, 'data-c-a-1')!);
+  await world.run(5);
+  assert.partialDeepStrictEqual(world.find(DISRUPTION_BUDGET, 'c-kafka')!['spec'], { minAvailable: 3 });
+  assert.ok(world.metrics.includes('skarab_operator_pvcs_marked_for_deletion{name=c,resource_namespace=ns} 1'));
+});
+
 for (const type of ['ephemeral', 'persistent-claim']) {
   test(`a restart erases the last replica on ${type} storage only with consent`, async (t) => {
     const world = await World.withCluster(t, {}, { storage: { type, size: '1Gi' } }, CALM);

@@ -5,9 +5,10 @@
 import { X509Certificate } from 'node:crypto';
 import { getOrInsert } from '@skarab/base';
 import type { CollectedSeries, MetricsRegistry } from '@skarab/telemetry';
+import { DELETE_POD_AND_PVC } from '../core/cluster/decide/volume-loss.ts';
 import { Names } from '../core/cluster/names.ts';
 import { KAFKA, POOL } from '../core/cluster/resources.ts';
-import { SECRET } from '../core/kinds.ts';
+import { POD, PVC, SECRET } from '../core/kinds.ts';
 import { type DataObject, isAnnotated, type KubeObject, labelOf, type Resource } from '../core/objects.ts';
 import { CLUSTER_LABEL, ownerOf } from '../core/ownership.ts';
 import { secretText } from '../core/secrets.ts';
@@ -48,6 +49,12 @@ export function registerResourceMetrics(
     () => served().flatMap((resource) => (isAnnotated(resource, PAUSE) ? [] : [stateOf(resource)])),
   );
   gauge(
+    'skarab_operator_pvcs_marked_for_deletion',
+    'The PVCs of a Kafka that only a running pod keeps, also if the Kafka is paused or invalid.',
+    'name,resource_namespace',
+    () => served().flatMap((resource) => (resource.kind === KAFKA.kind ? [terminatingPvcs(resource, objects)] : [])),
+  );
+  gauge(
     'strimzi_certificate_expiration_timestamp_ms',
     'When the certificate of a CA expires.',
     'cluster,type,resource_namespace',
@@ -64,6 +71,17 @@ export function registerResourceMetrics(
       return objects.all(SECRET).filter(isServed).flatMap(certificateExpiries);
     },
   );
+}
+
+function terminatingPvcs({ metadata: { name, namespace } }: Resource, objects: CachedClient): CollectedSeries {
+  const pods = objects
+    .list(POD, namespace!)
+    .filter((pod) => pod.metadata.deletionTimestamp === undefined && !isAnnotated(pod, DELETE_POD_AND_PVC));
+  const pvcs = objects
+    .list(PVC, namespace!)
+    .filter((pvc) => pvc.metadata.deletionTimestamp !== undefined && labelOf(pvc, CLUSTER_LABEL) === name)
+    .filter((pvc) => pods.some((pod) => pvc.metadata.name.endsWith(`-${pod.metadata.name}`)));
+  return [{ name, resource_namespace: namespace! }, pvcs.length];
 }
 
 export function countReconciliation(

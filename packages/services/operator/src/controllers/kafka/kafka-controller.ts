@@ -4,6 +4,7 @@
  */
 import { type Attempts, type Decision, decide, pickFirstStep } from '../../core/cluster/decide/decide.ts';
 import { launchPods } from '../../core/cluster/decide/pod-creation.ts';
+import { protectTerminatingPvcs } from '../../core/cluster/decide/rolling-update.ts';
 import { KAFKA_FIELDS } from '../../core/cluster/field-support.ts';
 import { Names } from '../../core/cluster/names.ts';
 import type { ClusterView, LiveState } from '../../core/cluster/observed.ts';
@@ -35,6 +36,8 @@ const LIVE_MS = 1000;
  * yet, so the operator waits instead of repeating it.
  */
 const MAX_REPEATS = 5;
+/** The reasons of the steps whose events are warnings. */
+const WARNINGS = ['Unavailable', 'SecretOverwritten'];
 
 export const kafkaController: Controller<KafkaResource> = {
   kind: KAFKA,
@@ -53,7 +56,8 @@ export const kafkaController: Controller<KafkaResource> = {
     await takeSteps(resource, context, async (attempts) => {
       const observed = await observePods(resource, context);
       const clusterState = readClusterState(context.objects, spec.names);
-      return pickFirstStep(clusterState === undefined ? [] : launchPods({ spec, clusterState, observed }), attempts);
+      const view = clusterState && { spec, clusterState, observed };
+      return pickFirstStep(view === undefined ? [] : [...protectTerminatingPvcs(view), ...launchPods(view)], attempts);
     });
   },
 };
@@ -138,6 +142,6 @@ async function takeSteps(
     // not be visible yet.
     if (hasChangedKafka || counts.get(text)! >= MAX_REPEATS) attempts.set(text, '');
     if (reason === undefined) context.logger.debug({ cluster: resource.metadata.name }, text);
-    else await context.event({ reason, message: `${text}.` }, reason === 'Unavailable' ? 'Warning' : 'Normal');
+    else await context.event({ reason, message: `${text}.` }, WARNINGS.includes(reason) ? 'Warning' : 'Normal');
   }
 }

@@ -134,7 +134,19 @@ function* publish(view: ClusterView, which: CaName, state: CertificateAuthority)
   if (existing === undefined || secretText(existing, 'ca.crt') !== bundle || !isUpToDate(existing, wanted))
     yield step(`Write the Secret ${certificate}`, { type: 'publish', metadata, bundle });
   const ofKey = secretMetadata(view, which, key, { 'strimzi.io/ca-key-generation': String(state.keyGeneration) });
-  yield* applySteps(view, [rendered(SECRET, ofKey, { data: secretData({ 'ca.key': state.current.key }) })]);
+  const published = rendered(SECRET, ofKey, { data: secretData({ 'ca.key': state.current.key }) });
+
+  // The operator's own former key has a lower generation.
+  const found = find(view.observed, SECRET, key);
+  const isRestored =
+    Number(annotationOf(found, 'strimzi.io/ca-key-generation') ?? 0) >= state.keyGeneration &&
+    ![undefined, state.current.key].includes(secretText(found, 'ca.key'));
+  if (!isRestored) return yield* applySteps(view, [published]);
+  yield stepWithEvent(
+    'SecretOverwritten',
+    `Replace the key in the Secret ${key} with the one that the cluster uses. To change the CA, see "Recovery" in the manual`,
+    { type: 'apply', ...published },
+  );
 }
 
 function* renew(view: ClusterView, which: CaName, state: CertificateAuthority): Phase {

@@ -17,9 +17,9 @@
  */
 import { DISRUPTION_BUDGET, POD, PVC } from '../../kinds.ts';
 import { annotationOf, isAnnotated } from '../../objects.ts';
-import { buildMetadata } from '../../templates.ts';
+import { buildMetadata, type MetadataTemplate } from '../../templates.ts';
 import { isBroker, isController, type NodeState } from '../cluster-state.ts';
-import type { ClusterView } from '../observed.ts';
+import type { ClusterView, PodView } from '../observed.ts';
 import {
   awaitsPlacement,
   describeUnreadyPod,
@@ -68,14 +68,26 @@ const activeNodes = ({ clusterState }: ClusterView): NodeState[] =>
  * - Deleting one of the pods would destroy records.
  */
 export function writeDisruptionBudget(view: ClusterView): Phase {
-  const { names, kafka } = view.spec;
-  const template = kafka.template?.podDisruptionBudget;
+  const template = view.spec.kafka.template?.podDisruptionBudget;
   const { nodes } = view.clusterState;
   const isSpare = (node: NodeState) =>
     isReady(podOf(view, node)) &&
     reasonsToRestart(view, node).length === 0 &&
     reasonNotToStop(view, node) === undefined;
   const isOpen = template?.maxUnavailable !== 0 && nodes.every((node) => node.roles.length > 0 && isSpare(node));
+  return writeBudget(view, isOpen, template);
+}
+
+/**
+ * Allows no eviction if a PVC is marked for deletion. It needs no spec, so it works while the Kafka is paused or
+ * invalid.
+ */
+export function protectTerminatingPvcs(view: PodView): Phase {
+  return view.clusterState.nodes.some((node) => terminatingPvcOf(view, node)) ? writeBudget(view, false) : [];
+}
+
+function writeBudget(view: PodView, isOpen: boolean, template?: MetadataTemplate): Phase {
+  const [{ names }, { nodes }] = [view.spec, view.clusterState];
   const spec = {
     selector: { matchLabels: names.selector },
     minAvailable: nodes.length - (isOpen ? 1 : 0),
@@ -120,7 +132,7 @@ export function* roll(view: ClusterView, isConfigured: boolean): Phase {
     if (pvc !== undefined && podOf(view, node) !== undefined && !isAnnotated(podOf(view, node), DELETE_POD_AND_PVC))
       yield wait(
         'VolumeMarkedForDeletion',
-        `The PVC ${pvc} is marked for deletion, and only the pod ${name} keeps it. Set the reclaim policy of its PersistentVolume to Retain now, and see "Recovery" in the manual.`,
+        `The PVC ${pvc} is marked for deletion, and only the pod ${name} keeps it. Make sure now that its PersistentVolume has the reclaim policy Retain, and see "Recovery" in the manual.`,
       );
   }
 
