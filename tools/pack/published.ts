@@ -54,7 +54,13 @@ export const BUNDLED_DEPENDENCIES = ['jose'];
  * few megabytes that it needs. A library loads them from the user's project, and says which to install if they are
  * missing.
  */
-const STORE_SDKS = ['@aws-sdk/client-s3', '@azure/identity', '@azure/storage-blob', '@googleapis/storage'];
+const STORE_SDKS = [
+  '@aws-sdk/client-s3',
+  '@aws-sdk/nested-clients',
+  '@azure/identity',
+  '@azure/storage-blob',
+  '@googleapis/storage',
+];
 
 /** Returns the packages that npm must install with a published package, and their versions. These include its peers. */
 export function dependenciesOf(name: string): Record<string, string> {
