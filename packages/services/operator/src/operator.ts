@@ -81,8 +81,8 @@ export class Operator implements AsyncDisposable {
     };
 
     const { metrics } = this;
-    metrics.gauge('skarab_operator_leader', 'Whether this replica is the elected leader.', () =>
-      Number(this.#state !== 'waiting'),
+    metrics.gauge('skarab_operator_leader', 'Whether this replica is the leader, and reconciles resources.', () =>
+      Number(this.#state === 'working'),
     );
 
     const onReconciled = (resource: KubeObject, hasFailed: boolean): void =>

@@ -113,7 +113,7 @@ test('plan says what to do about files that the API server has not checked', asy
       /^1 .*spec\.kafka\.rack: topologyKey property is required/,
       of('Kafka', { kafka: { listeners: [PLAIN], rack: {} } }),
     ],
-    [/^0 $/, of('KafkaUser', { authentication: { type: 'tls', validityDays: 30, renewalDays: 10 } })],
+    [/^0 Create it\.$/, of('KafkaUser', { authentication: { type: 'tls', validityDays: 30, renewalDays: 10 } })],
     [
       /^1 .*'renewalDays' must be less/,
       of('KafkaUser', { authentication: { type: 'tls', validityDays: 9, renewalDays: 10 } }),
