@@ -10,6 +10,7 @@
 import type { Dialog, Program } from '@skarab/command-line';
 import { KAFKA_TOOLS } from '@skarab/kafka-tools';
 import manifest from '../package.json' with { type: 'json' };
+import { makeBlocking } from './blocking-output.ts';
 import { loadCommands } from './commands/load-commands.ts';
 import { enablePrivateCompileCache } from './compile-cache.ts';
 import { endRequest } from './end-request.ts';
@@ -110,7 +111,10 @@ const isService = SERVICES.includes(name ?? '') || isConnectScript(name);
 // Without a listener, SIGHUP kills the process. A service gets SIGHUP when its terminal is closed, even with nohup. It
 // may also get SIGHUP from log rotation while it is still starting.
 if (isService) process.on('SIGHUP', () => {});
-const endRequested = endRequest(isService || name === 'dev');
+const isServer = isService || name === 'dev';
+// A server must keep serving while the reader of its log is slow.
+if (!isServer) for (const stream of [process.stdout, process.stderr]) makeBlocking(stream);
+const endRequested = endRequest(isServer);
 const program = await chooseProgram(name);
 process.exitCode = await program({
   args: name?.startsWith('kafka-') || isConnectScript(name) ? rest : args,
