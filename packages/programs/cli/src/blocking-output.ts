@@ -5,7 +5,7 @@
  * in front of a slow `gzip` would print 24,000 records, commit their offsets and exit, and only 3,000 would arrive.
  * Flushing before the exit is not enough, because offsets are also committed periodically, and the queue has no limit.
  */
-export function makeBlocking(stream: NodeJS.WriteStream): void {
+export function makeBlocking(stream: object): void {
   // A file has no handle, and its writes block already.
   (stream as { _handle?: { setBlocking?(isBlocking: boolean): void } })._handle?.setBlocking?.(true);
 }

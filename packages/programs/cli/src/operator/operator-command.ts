@@ -10,6 +10,7 @@ import { systemClock } from '@skarab/base';
 import { type Command, type ProgramContext, parseWithOperands, UsageError } from '@skarab/command-line';
 import { OPERATOR_COMMANDS } from '@skarab/operator/commands';
 import manifest from '../../package.json' with { type: 'json' };
+import { makeBlocking } from '../blocking-output.ts';
 import { parseAddress } from '../commands/node-options.ts';
 import { loggingOptions, openLogger } from '../logging/logging-options.ts';
 import { serve } from '../service/serve.ts';
@@ -96,6 +97,7 @@ async function run(context: ProgramContext): Promise<number> {
   };
 
   if (name !== undefined) {
+    makeBlocking(context.stdout);
     const { readClientProperties } = await import('@skarab/command-line/client-properties');
     const client = new Map(readClientProperties(values['command-config']));
     if (values['bootstrap-server'] !== undefined) client.set('bootstrap.servers', values['bootstrap-server']);

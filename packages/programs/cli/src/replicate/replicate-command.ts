@@ -9,6 +9,7 @@ import {
   parseWithOperands,
   UsageError,
 } from '@skarab/command-line';
+import { makeBlocking } from '../blocking-output.ts';
 import { parseAddress } from '../commands/node-options.ts';
 import { logFileOption, loggingOptions, logOutput, openLogger } from '../logging/logging-options.ts';
 import { serve } from '../service/serve.ts';
@@ -110,6 +111,7 @@ async function run(context: ProgramContext): Promise<number> {
     flow: values.flow,
     targets: values.clusters?.split(',').map((alias) => alias.trim()),
   };
+  if (values.verify || command !== undefined) makeBlocking(context.stdout);
   if (values.verify) return (await import('./verification.ts')).runVerification(file, values.json, context);
 
   if (command !== undefined) {
