@@ -54,7 +54,7 @@ const POD_VALUES: Fields = {
     digest: value(text('^(sha256:[0-9a-f]{64})?$'), '', 'It replaces the tag.'),
     pullPolicy: value(oneOf('IfNotPresent', 'Always', 'Never'), 'IfNotPresent', 'When a node pulls the image.'),
   }),
-  imagePullSecrets: value(listOf(passedOn('name')), [], 'The logins for the registry, such as [{name: my-registry}].'),
+  imagePullSecrets: value(listOf(passedOn('name')), [], 'The image pull Secrets, such as [{name: my-registry}].'),
   secrets: value(listOf(text(`^${NAME}$`)), [], 'The names of Secrets. Each is mounted at /mnt/secrets/NAME.'),
   env: value(listOf(passedOn('name')), [], 'Further environment variables, as in a container.'),
   envFrom: value(
@@ -191,7 +191,7 @@ export function operatorValues(): Schema {
   ];
 
   return group({
-    replicas: value(integer(0), 2, 'The number of pods. One works, and the others wait for its lease.'),
+    replicas: value(integer(0), 2, 'The number of pods. They elect a leader, which does all the work.'),
     watchNamespaces: value(listOf(text(`^${NAME}$`)), [], 'The namespaces that it serves besides its own.'),
     watchAnyNamespace: value(flag, false, 'Whether it serves all namespaces. It can then read all Secrets.'),
     networkPolicy: group(NETWORK_POLICY),

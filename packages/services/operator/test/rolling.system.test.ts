@@ -61,7 +61,7 @@ test('a node that recovers its logs is not restarted, however long that takes', 
   const world = await World.withCluster(t);
   world.kafka.recoveryMs.set(1, 3_600_000);
   world.kubelets.end(world.pods[1]!, true);
-  await world.untilState(/c-a-1 loads its logs/);
+  await world.untilState(/c-a-1 is in log recovery/);
   const { uids } = world;
   world.applyKafka(NEW_IMAGE);
   await world.run(3);

@@ -49,7 +49,7 @@ test('plan says what a change restarts, what it does not, and what is refused', 
   ]);
   assert.deepEqual(await planned(world, kafka({ image: 'skarab:2' }), pool({ replicas: 1 })), [
     0,
-    'Restart c-a-0, because its image has changed.\nRemove c-a-1, once it has no replicas and no vote.',
+    'Restart c-a-0, because its image has changed.\nRemove c-a-1, once it has no replicas and is no voter.',
   ]);
   const [code, text] = await planned(world, pool({ storage: { type: 'persistent-claim', size: '1Mi' } }));
   assert.match(`${code} ${text}`, /^1 Rejected: The PVC data-c-a-0 cannot shrink/);

@@ -83,6 +83,10 @@ async function reconcile(resource: TopicResource, context: ReconcileContext): Pr
   if (described === undefined || existing === undefined) {
     const topic = { name, partitions, replicationFactor: replicas, configs: configChange(wanted, {})?.set };
     const created = await admin.createTopics(topic).catch(ignoring('TOPIC_ALREADY_EXISTS'));
+    if (created !== undefined && resource.status?.topicId !== undefined) {
+      const message = `The topic ${name} was missing in Kafka, so it was created again, without its records.`;
+      await context.event({ reason: 'TopicRecreated', message }, 'Warning');
+    }
     if (created !== undefined) return { conditions, status: { topicName: name, topicId: created.topicId } };
     return { requeueAfterMs: STALE_BROKER_MS };
   }

@@ -52,7 +52,7 @@ function nodePlan(view: ClusterView, node: NodeState): string[] {
   const { spec, observed } = view;
   const name = spec.names.pod(node);
   const pool = spec.pools.get(node.pool);
-  if (node.isLeaving || pool === undefined) return [`Remove ${name}, once it has no replicas and no vote.`];
+  if (node.isLeaving || pool === undefined) return [`Remove ${name}, once it has no replicas and is no voter.`];
   if (podOf(view, node) === undefined) return [`Create ${name}, as ${pool.roles.join(' and ')}.`];
 
   const unwanted = removedVolumes(spec, node);

@@ -146,7 +146,7 @@ export function* roll(view: ClusterView, isConfigured: boolean): Phase {
         : wait('LastCopy', `${name} needs a restart, but ${reason}.`);
     }
     const report = isRestarting(view, node, unready.length) ? progress : wait;
-    yield report('Pods', `The pod ${name} ${isRecovering ? 'loads its logs' : describeUnreadyPod(pod)}.`);
+    yield report('Pods', `The pod ${name} ${isRecovering ? 'is in log recovery' : describeUnreadyPod(pod)}.`);
   }
 
   if (unready.length > 0) return;
@@ -169,6 +169,11 @@ const isCatchingUp = ({ observed }: ClusterView): boolean =>
 /** Whether a pod that is not ready is going through a normal restart, which leaves the cluster available. */
 function isRestarting(view: ClusterView, node: NodeState, unreadyCount: number): boolean {
   const { kafka, nowMs } = view.observed;
+  // Without a quorum, the remaining brokers still respond, with the leaders that they knew last.
+  const controllers = activeNodes(view).filter(isController);
+  const lost = controllers.filter((one) => !isReady(podOf(view, one))).length;
+  if (lost > 1 && lost * 2 >= controllers.length) return false;
+
   const isDown =
     kafka === undefined
       ? unreadyCount > 1 && unreadyCount * 2 >= activeNodes(view).length

@@ -110,7 +110,7 @@ function* dropRoles(view: ClusterView, kafka: KafkaState, node: NodeState, isVot
       return yield progress('Rebalance', `Waiting for replicas to move before ${name} stops being a broker.`, MOVE_MS);
     if (held !== undefined) {
       const advice =
-        'Move them with a KafkaRebalance of the mode remove-brokers, set spec.cruiseControl.autoRebalance, or restore the pool';
+        'Move them with a KafkaRebalance of the mode remove-brokers, add that mode to spec.cruiseControl.autoRebalance, or revert the change of the pool';
       return yield (view.spec.rebalances.includes('remove-brokers') ? progress : wait)(
         'BrokerNotEmpty',
         `${name} stays a broker, because it still has replicas, such as of ${partitionName(held)}. ${advice}.`,
@@ -132,7 +132,7 @@ function* dropVolumes(view: ClusterView, kafka: KafkaState, node: NodeState): Ph
   // A failed log directory does not list its replicas. It may have the last copy of any partition that is offline.
   const offline = kafka.partitions.filter(({ leader, replicas }) => leader === null && replicas.includes(node.id));
   if (isBroker(node) && (counts === undefined || (counts[logDirOf(volume.name, node.id)] ?? offline.length) > 0)) {
-    const advice = 'Empty it with a KafkaRebalance of the mode remove-disks, or restore the pool';
+    const advice = 'Empty it with a KafkaRebalance of the mode remove-disks, or revert the change of the pool';
     return yield wait(
       'VolumeNotEmpty',
       `${name} keeps the volume ${volume.name}, which may still have replicas. ${advice}.`,

@@ -42,7 +42,7 @@ export function* changeVoters(view: ClusterView): Phase {
     const pod = podOf(view, node);
 
     if (voter !== undefined)
-      yield stepWithEvent('Quorum', `Remove the vote that ${name} had with its lost volume`, removal(voter));
+      yield stepWithEvent('Quorum', `Remove the voter of the lost volume of ${name} from the quorum`, removal(voter));
     else if (observer === undefined || !isReady(pod) || !rolesOf(pod).includes('controller'))
       yield progress('Quorum', `Waiting for ${name} to catch up with the quorum.`);
     else
