@@ -17,7 +17,7 @@ test('every message that the troubleshooting guide quotes exists in the sources'
   const messages = [...guide.matchAll(/^\| (`+)(.+?)\1 \|/gm)].map(([, , message]) => message!);
   assert.ok(messages.length > 30);
 
-  const lines = globSync('packages/{shared,server,clients,programs}/*/src/**/*.ts', { cwd: root })
+  const lines = globSync('packages/{shared,server,clients,services,programs}/*/src/**/*.ts', { cwd: root })
     .filter((file) => !file.endsWith('.test.ts'))
     .flatMap((file) => readFileSync(join(root, file), 'utf8').replaceAll('\\`', '`').split('\n'))
     .filter((line) => !/^\s*(\/\/|\/?\*)/.test(line));
