@@ -171,7 +171,7 @@ function isRestarting(view: ClusterView, node: NodeState, unreadyCount: number):
   const { kafka, nowMs } = view.observed;
   // Without a quorum, the remaining brokers still respond, with the leaders that they knew last.
   const controllers = activeNodes(view).filter(isController);
-  const lost = controllers.filter((one) => !isReady(podOf(view, one))).length;
+  const lost = controllers.filter((one) => !isRunning(podOf(view, one))).length;
   if (lost > 1 && lost * 2 >= controllers.length) return false;
 
   const isDown =
