@@ -4,7 +4,7 @@
  */
 import { sleep } from '@skarab/base';
 import { ProcessClock } from '@skarab/broker/testing';
-import { Kafka, type KafkaOptions } from '@skarab/client';
+import { ClientError, Kafka, type KafkaOptions } from '@skarab/client';
 // Load this module in advance. An admin client would load it on its first call, which takes real time in the middle of
 // a run.
 import '@skarab/client/admin';
@@ -15,6 +15,7 @@ import { portOf } from '../world/network.ts';
 
 const REQUEST_TIMEOUT_MS = 2000;
 const SETUP_TIMEOUT_MS = 1000;
+const RETRY_MS = 100;
 /** The backoff is short, because simulated runs are short. */
 const BACKOFF = { initialMs: 50, maxMs: 400 };
 
@@ -59,6 +60,16 @@ export class SimClient {
 
   pause(ms: number): Promise<void> {
     return sleep(this.#clock, ms);
+  }
+
+  /** Repeats `attempt` for as long as it fails with a `ClientError`. */
+  async retry<Result>(attempt: () => Promise<Result>): Promise<Result> {
+    for (; ; await this.pause(RETRY_MS))
+      try {
+        return await attempt();
+      } catch (error) {
+        if (!(error instanceof ClientError)) throw error;
+      }
   }
 
   /** The network, time and randomness of this process. */

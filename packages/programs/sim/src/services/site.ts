@@ -1,5 +1,5 @@
 /** The applications of one cluster in a disaster recovery drill: producers, and a consumer group that lags. */
-import { type Admin, ClientError, type Kafka, type TopicPartition } from '@skarab/client';
+import type { Admin, Kafka, TopicPartition } from '@skarab/client';
 import { PartitionCursor } from '@skarab/connect-mirror/flow';
 import { SimClient } from '../clients/sim-client.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
@@ -53,7 +53,7 @@ export class Site {
 
   /** Returns the committed records of a partition. */
   read(partition: TopicPartition): Promise<SiteRecord[]> {
-    return this.#insist(async () => {
+    return this.#client.retry(async () => {
       const { clock } = this.#client.simulation;
       await using cursor = new PartitionCursor(this.#kafka, partition, { clock, isolationLevel: 'read_committed' });
       const found: SiteRecord[] = [];
@@ -65,32 +65,22 @@ export class Site {
 
   /** Returns the group's committed offset, or undefined if it has none. */
   async offsetIn({ topic, partition }: TopicPartition): Promise<number | undefined> {
-    const { offsets } = await this.#insist(() => this.admin.listGroupOffsets(GROUP));
+    const { offsets } = await this.#client.retry(() => this.admin.listGroupOffsets(GROUP));
     return offsets.find((one) => one.topic === topic && one.partition === partition)?.offset;
   }
 
   commit(partition: TopicPartition, offset: number): Promise<void> {
-    return this.#insist(() => this.admin.alterGroupOffsets(GROUP, { ...partition, offset }));
+    return this.#client.retry(() => this.admin.alterGroupOffsets(GROUP, { ...partition, offset }));
   }
 
   /** Returns the leader and the follower of a partition with two replicas, once both are in sync. */
   async replicasOf({ topic, partition }: TopicPartition): Promise<[SimNode, SimNode]> {
     for (; ; await this.#client.pause(RETRY_MS)) {
-      const { leader, inSyncReplicas: isr } = (await this.#insist(() => this.admin.describeTopics(topic))).partitions[
-        partition
-      ]!;
+      const { leader, inSyncReplicas: isr } = (await this.#client.retry(() => this.admin.describeTopics(topic)))
+        .partitions[partition]!;
       const nodeOf = (id: number | null | undefined) => this.nodes.find((node) => node.id === id)!;
       if (isr.length === 2 && leader !== null) return [nodeOf(leader), nodeOf(isr.find((id) => id !== leader))];
     }
-  }
-
-  async #insist<Result>(attempt: () => Promise<Result>): Promise<Result> {
-    for (; ; await this.#client.pause(RETRY_MS))
-      try {
-        return await attempt();
-      } catch (error) {
-        if (!(error instanceof ClientError)) throw error;
-      }
   }
 }
 

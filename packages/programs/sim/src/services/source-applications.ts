@@ -14,7 +14,6 @@ export const EVENTS_GROUP = 'readers';
 
 const APPLICATIONS = 197;
 const MAX_BURST = 6;
-const RETRY_MS = 100;
 /** A timeout that is longer than any fault lasts. */
 const PATIENCE_MS = 600_000;
 
@@ -59,7 +58,12 @@ export class SourceApplications {
 
   /** Adds partitions to the topic until it has `total`. */
   async grow(total: number): Promise<void> {
-    await this.#insist(() => this.#admin.createPartitions({ topic: EVENTS_TOPIC, total }), 'INVALID_PARTITIONS');
+    await this.#client.retry(() =>
+      this.#admin.createPartitions({ topic: EVENTS_TOPIC, total }).catch((error: unknown) => {
+        // This code means that an earlier attempt has already made the change.
+        if (!(error instanceof ClientError && error.code === 'INVALID_PARTITIONS')) throw error;
+      }),
+    );
     while (this.partitions < total && !this.#isStopped) this.#addProducer();
   }
 
@@ -123,20 +127,6 @@ export class SourceApplications {
 
   #commit(): Promise<void> {
     const offsets = this.positions.map((offset, partition) => ({ topic: EVENTS_TOPIC, partition, offset }));
-    return this.#insist(() => this.#admin.alterGroupOffsets(EVENTS_GROUP, offsets));
-  }
-
-  /**
-   * Repeats `attempt` until it succeeds. The error code `doneCode` also counts as success, because it means that an
-   * earlier attempt has already made the change.
-   */
-  async #insist(attempt: () => Promise<void>, doneCode?: string): Promise<void> {
-    for (; ; await this.#client.pause(RETRY_MS))
-      try {
-        return await attempt();
-      } catch (error) {
-        if (!(error instanceof ClientError)) throw error;
-        if (error.code === doneCode) return;
-      }
+    return this.#client.retry(() => this.#admin.alterGroupOffsets(EVENTS_GROUP, offsets));
   }
 }
