@@ -26,8 +26,8 @@ import {
   type StreamsGroupTopologyKey,
   type StreamsGroupTopologyValue,
 } from '@skarab/protocol';
+import { type EpochTaskSet, sortedTaskIds, type TaskSet, type Tasks } from '@skarab/protocol/streams';
 import type { StreamsMember } from '../streams/streams-member.ts';
-import { type EpochTaskSet, sortedTaskIds, type TaskSet, type Tasks } from '../streams/tasks.ts';
 import type { KeyedRecords } from './keyed-record.ts';
 
 /** Every record of a streams group. */

@@ -5,9 +5,6 @@
  * Source: org.apache.kafka.coordinator.group.streams.CurrentAssignmentBuilder.
  */
 import { ErrorCode } from '@skarab/protocol';
-import { type Rejection, rejected } from '../../runtime/decision.ts';
-import { type StreamsMember, StreamsMemberState } from './streams-member.ts';
-import type { TaskProcesses } from './task-processes.ts';
 import {
   type EpochTaskSet,
   type EpochTasks,
@@ -18,7 +15,10 @@ import {
   type TaskSet,
   type Tasks,
   withoutEpochs,
-} from './tasks.ts';
+} from '@skarab/protocol/streams';
+import { type Rejection, rejected } from '../../runtime/decision.ts';
+import { type StreamsMember, StreamsMemberState } from './streams-member.ts';
+import type { TaskProcesses } from './task-processes.ts';
 
 /** The inputs for computing a member's next reconciliation step. */
 interface TaskStep {

@@ -20,13 +20,20 @@ import {
   newStreamsGroupDescribeResponseTaskIds as newTaskIds,
   newStreamsGroupDescribeResponseTopology as newTopology,
 } from '@skarab/protocol';
+import {
+  type ConfiguredSubtopology,
+  type Subtopology,
+  sortedTaskIds,
+  type TaskSet,
+  type Tasks,
+  type TopicInfo,
+  type Topology,
+  withoutEpochs,
+} from '@skarab/protocol/streams';
 import { wrongGroup } from '../rejections.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
-import type { ConfiguredSubtopology } from './configured-topology.ts';
 import { StreamsGroup } from './streams-group.ts';
 import type { StreamsMember } from './streams-member.ts';
-import { sortedTaskIds, type TaskSet, type Tasks, withoutEpochs } from './tasks.ts';
-import type { Subtopology, TopicInfo, Topology } from './topology.ts';
 
 export function describeStreamsGroup(
   { registry }: Pick<ShardDependencies, 'registry'>,

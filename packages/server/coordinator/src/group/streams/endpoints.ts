@@ -12,12 +12,10 @@ import {
   newStreamsGroupHeartbeatResponseTopicPartition,
   type StreamsGroupHeartbeatResponseTopicPartition,
 } from '@skarab/protocol';
+import { type ConfiguredTopology, sourcesOf, type TaskSet, withoutEpochs } from '@skarab/protocol/streams';
 import type { ClusterImage } from '../metadata/cluster-image.ts';
-import type { ConfiguredTopology } from './configured-topology.ts';
 import type { StreamsGroup } from './streams-group.ts';
 import type { StreamsMember } from './streams-member.ts';
-import { type TaskSet, withoutEpochs } from './tasks.ts';
-import { sourcesOf } from './topology.ts';
 
 /**
  * Returns the partitions of all members that have an endpoint. `member` is listed last, in its new state. Returns null

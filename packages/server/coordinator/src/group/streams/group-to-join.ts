@@ -9,6 +9,7 @@ import {
   type StreamsGroupHeartbeatRequestTaskIds as OwnedTaskIds,
   type StreamsGroupHeartbeatRequest,
 } from '@skarab/protocol';
+import { type TaskSet, withoutEpochs } from '@skarab/protocol/streams';
 import { type Rejection, rejected } from '../../runtime/decision.ts';
 import { Timeline } from '../../runtime/timeline.ts';
 import { ClassicGroup } from '../classic/classic-group.ts';
@@ -17,7 +18,6 @@ import { fencedEpoch, fullGroup, unknownMember, wrongGroup } from '../rejections
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import { StreamsGroup } from './streams-group.ts';
 import { newStreamsMember, type StreamsMember } from './streams-member.ts';
-import { type TaskSet, withoutEpochs } from './tasks.ts';
 
 /**
  * Returns the streams group. If the group is new or was a classic group, the returned object is only temporary. The

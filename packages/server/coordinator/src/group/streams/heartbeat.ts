@@ -14,6 +14,15 @@ import {
   newStreamsGroupHeartbeatResponseTaskIds,
   type StreamsGroupHeartbeatRequest,
 } from '@skarab/protocol';
+import {
+  hashOrderedTaskIds,
+  isSameEpochTasks,
+  StreamsStatus,
+  type Tasks,
+  type TopologyStatus,
+  taskSetOf,
+  withoutEpochs,
+} from '@skarab/protocol/streams';
 import { decided, type Rejection, rejected, type Verdict } from '../../runtime/decision.ts';
 import type { GroupRequestContext, StreamsHeartbeatResult } from '../group-requests.ts';
 import type { GroupRecord } from '../records/group-record.ts';
@@ -30,7 +39,6 @@ import {
   renewStreamsSession,
   type StreamsSessionDependencies,
 } from './sessions.ts';
-import { StreamsStatus, type TopologyStatus } from './status.ts';
 import { StreamsGroup } from './streams-group.ts';
 import {
   isSameStreamsMember,
@@ -39,7 +47,6 @@ import {
   StreamsMemberState,
 } from './streams-member.ts';
 import { awaitInitialMembers, maybeUpdateTargetTasks, type TasksTarget } from './target-tasks.ts';
-import { hashOrderedTaskIds, isSameEpochTasks, type Tasks, taskSetOf, withoutEpochs } from './tasks.ts';
 import { updateTopology } from './update-topology.ts';
 
 /** The shard dependencies that are needed to decide streams group heartbeats. */

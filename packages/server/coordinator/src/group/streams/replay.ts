@@ -5,6 +5,8 @@
  * any earlier record.
  * Source: GroupMetadataManager.replay.
  */
+
+import { NO_EPOCH_TASKS, type Topology, taskSetOf, topologyOf } from '@skarab/protocol/streams';
 import { LEAVE_EPOCH } from '../member-epoch.ts';
 import type { RecordOf } from '../records/group-record.ts';
 import type { StreamsGroupRecord } from '../records/streams-group-records.ts';
@@ -12,8 +14,6 @@ import { type ReplayDependencies, removeGroup, replayedGroup } from '../replayed
 import { computeTargetMetadata } from '../target-metadata.ts';
 import { StreamsGroup } from './streams-group.ts';
 import { newStreamsMember, withCurrentTasks, withStreamsMetadata } from './streams-member.ts';
-import { NO_EPOCH_TASKS, taskSetOf } from './tasks.ts';
-import { type Topology, topologyOf } from './topology.ts';
 
 /** Applies one record. */
 export function replayStreamsGroupRecord(deps: ReplayDependencies, record: StreamsGroupRecord): void {

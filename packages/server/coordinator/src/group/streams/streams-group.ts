@@ -12,6 +12,7 @@
  */
 import type { Uuid } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
+import { type ConfiguredTopology, NO_TASKS, requiredTopics, type Tasks, type Topology } from '@skarab/protocol/streams';
 import type { Timeline } from '../../runtime/timeline.ts';
 import { TimelineMap } from '../../runtime/timeline-map.ts';
 import { TimelineValue } from '../../runtime/timeline-value.ts';
@@ -21,11 +22,8 @@ import type { GroupRecord } from '../records/group-record.ts';
 import { type StreamsEpoch, streamsGroupTombstones } from '../records/streams-group-records.ts';
 import type { TargetMetadata } from '../target-metadata.ts';
 import { TimelineTableOrder } from '../timeline-table-order.ts';
-import type { ConfiguredTopology } from './configured-topology.ts';
 import { isStreamsReconciledTo, type StreamsMember } from './streams-member.ts';
 import { TaskProcesses } from './task-processes.ts';
-import { NO_TASKS, type Tasks } from './tasks.ts';
-import { requiredTopics, type Topology } from './topology.ts';
 
 /** The states, named as ListGroups returns them. */
 type StreamsGroupState = 'Empty' | 'NotReady' | 'Assigning' | 'Reconciling' | 'Stable';

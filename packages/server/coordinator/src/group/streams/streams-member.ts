@@ -8,8 +8,14 @@ import type {
   StreamsGroupCurrentMemberAssignmentValue,
   StreamsGroupMemberMetadataValue,
 } from '@skarab/protocol';
+import {
+  type EpochTaskSet,
+  type EpochTasks,
+  isSameEpochTasks,
+  NO_EPOCH_TASKS,
+  taskSetOf,
+} from '@skarab/protocol/streams';
 import { epochsByPartition, hasSameFields, type ReconcilingMember } from '../reconciling-member.ts';
-import { type EpochTaskSet, type EpochTasks, isSameEpochTasks, NO_EPOCH_TASKS, taskSetOf } from './tasks.ts';
 
 /** A member's progress towards its target tasks. The numbers are those stored in records. */
 export const StreamsMemberState = {

@@ -7,18 +7,23 @@
  */
 
 import { JavaHashMap, javaHashCode } from '@skarab/base/java';
+import {
+  assignTasks,
+  type ConfiguredTopology,
+  isSameTasks,
+  NO_TASKS,
+  StreamsStatus,
+  type Tasks,
+  type TopologyStatus,
+} from '@skarab/protocol/streams';
 import { type Decision, decided, nothing } from '../../runtime/decision.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { streamsTargetEpochRecord, streamsTargetRecord } from '../records/streams-group-records.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import { isNextTargetDue } from '../target-metadata.ts';
-import type { ConfiguredTopology } from './configured-topology.ts';
 import type { StreamsSessionDependencies } from './sessions.ts';
-import { StreamsStatus, type TopologyStatus } from './status.ts';
-import { assignTasks } from './sticky-assignor.ts';
 import { StreamsGroup } from './streams-group.ts';
 import type { StreamsMember } from './streams-member.ts';
-import { isSameTasks, NO_TASKS, type Tasks } from './tasks.ts';
 
 /** A member's target tasks, and the epoch of the target assignment. */
 export interface TasksTarget {

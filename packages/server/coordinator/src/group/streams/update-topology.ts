@@ -10,16 +10,25 @@ import {
   type StreamsGroupHeartbeatRequestTaskIds as OwnedTaskIds,
   type StreamsGroupHeartbeatRequest,
 } from '@skarab/protocol';
+import {
+  type ConfiguredTopology,
+  configureTopology,
+  InvalidTopologyError,
+  isSameTopology,
+  requiredTopics,
+  StreamsStatus,
+  type Topology,
+  type TopologyStatus,
+  topologyOf,
+  toTopologyValue,
+} from '@skarab/protocol/streams';
 import { type Rejection, rejected } from '../../runtime/decision.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { streamsEpochRecord, streamsTopologyRecord } from '../records/streams-group-records.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
-import { type ConfiguredTopology, configureTopology } from './configured-topology.ts';
-import { StreamsStatus, type TopologyStatus } from './status.ts';
 import type { StreamsGroup } from './streams-group.ts';
 import type { StreamsMember } from './streams-member.ts';
 import { STANDBY_COUNT } from './target-tasks.ts';
-import { isSameTopology, requiredTopics, type Topology, topologyOf, toTopologyValue } from './topology.ts';
 
 /** A heartbeat request, the member that sent it, and the member's group. */
 interface MemberHeartbeat {
@@ -63,9 +72,9 @@ export function updateTopology(
   const haveTopicsChanged = metadataHash !== before.metadataHash;
   const configured =
     known === null || haveTopicsChanged || group.configured === null
-      ? configureTopology(topology, deps.topics.image)
+      ? configureTopology(topology, (topic) => deps.topics.image.topicByName(topic)?.partitionCount)
       : group.configured;
-  if ('kind' in configured) return configured;
+  if (configured instanceof InvalidTopologyError) return rejected(configured.errorCode, configured.detail);
 
   group.configured = configured;
   const isReady = configured.problem === null;

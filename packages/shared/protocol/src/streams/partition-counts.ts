@@ -10,7 +10,7 @@
  */
 
 import { inHashOrder } from '@skarab/base/java';
-import { ErrorCode } from '@skarab/protocol';
+import { ErrorCode } from '../generated/index.ts';
 import { StreamsStatus, type TopologyStatus } from './status.ts';
 import { type Subtopology, sourcesOf, type Topology } from './topology.ts';
 

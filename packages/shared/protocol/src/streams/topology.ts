@@ -13,7 +13,7 @@ import {
   type StreamsGroupTopologyValue,
   type StreamsGroupTopologyValueSubtopology as Subtopology,
   type StreamsGroupTopologyValueTopicInfo as TopicInfo,
-} from '@skarab/protocol';
+} from '../generated/index.ts';
 
 export type { Subtopology, TopicInfo };
 

@@ -6,9 +6,7 @@
  */
 
 import { inHashOrder, JavaHashMap, javaHashCode } from '@skarab/base/java';
-import { type CreatableTopic, ErrorCode, newCreatableTopic } from '@skarab/protocol';
-import { type Rejection, rejected } from '../../runtime/decision.ts';
-import type { ClusterImage } from '../metadata/cluster-image.ts';
+import { type CreatableTopic, ErrorCode, newCreatableTopic } from '../generated/index.ts';
 import { decidePartitionCounts, InvalidTopologyError, WrongTopicsError } from './partition-counts.ts';
 import { StreamsStatus, type TopologyStatus } from './status.ts';
 import { requiredTopics, type Subtopology, sourcesOf, type TopicInfo, type Topology } from './topology.ts';
@@ -35,19 +33,25 @@ export interface ConfiguredTopology {
   readonly problem: TopologyStatus | null;
 }
 
+/** Returns the partition count of a topic, or undefined if the topic does not exist. */
+type ExistingTopics = (topic: string) => number | undefined;
+
 /**
- * Applies a topology to the topics of `image`. Returns a rejection if the topology itself is invalid, no matter which
- * topics exist.
+ * Applies a topology to the existing topics. Returns an error if the topology itself is invalid, no matter which topics
+ * exist.
  */
-export function configureTopology(topology: Topology, image: ClusterImage): ConfiguredTopology | Rejection {
+export function configureTopology(
+  topology: Topology,
+  existing: ExistingTopics,
+): ConfiguredTopology | InvalidTopologyError {
   const { epoch } = topology;
 
   try {
-    requireSourceTopics(topology, image);
-    const countOf = decidePartitionCounts(topology, (topic) => image.topicByName(topic)?.partitionCount);
+    requireSourceTopics(topology, existing);
+    const countOf = decidePartitionCounts(topology, existing);
     const ids = [...topology.subtopologies.keys()].sort();
     const subtopologies = new Map(ids.map((id) => [id, configure(topology.subtopologies.get(id)!, countOf)]));
-    const missing = missingTopics(topology, subtopologies, image);
+    const missing = missingTopics(topology, subtopologies, existing);
     const names = missing.map(({ name }) => name);
 
     const problem =
@@ -61,7 +65,7 @@ export function configureTopology(topology: Topology, image: ClusterImage): Conf
   } catch (error) {
     if (error instanceof WrongTopicsError)
       return { epoch, subtopologies: null, topicsToCreate: [], problem: error.status };
-    if (error instanceof InvalidTopologyError) return rejected(error.errorCode, error.detail);
+    if (error instanceof InvalidTopologyError) return error;
     throw error;
   }
 }
@@ -72,9 +76,9 @@ function summary(names: readonly string[]): string {
   return names.slice(0, 3).join(', ') + rest;
 }
 
-function requireSourceTopics({ subtopologies }: Topology, image: ClusterImage): void {
+function requireSourceTopics({ subtopologies }: Topology, existing: ExistingTopics): void {
   const sources = new Set([...subtopologies.values()].flatMap(({ sourceTopics }) => sourceTopics));
-  const missing = [...sources].filter((topic) => image.topicByName(topic) === undefined).sort();
+  const missing = [...sources].filter((topic) => existing(topic) === undefined).sort();
   if (missing.length === 0) return;
   const detail = `Source topics ${summary(missing)} are missing.`;
   throw new WrongTopicsError({ code: StreamsStatus.MISSING_SOURCE_TOPICS, detail });
@@ -113,7 +117,7 @@ function configure(subtopology: Subtopology, countOf: CountOf): ConfiguredSubtop
 function missingTopics(
   topology: Topology,
   subtopologies: ReadonlyMap<string, ConfiguredSubtopology>,
-  image: ClusterImage,
+  existing: ExistingTopics,
 ): CreatableTopic[] {
   const wanted = new JavaHashMap<string, TopicInfo>(javaHashCode);
   for (const { repartitionSourceTopics, stateChangelogTopics } of subtopologies.values())
@@ -122,7 +126,7 @@ function missingTopics(
         wanted.put(name, topics.find((topic) => topic.name === name)!);
 
   for (const name of requiredTopics(topology)) {
-    const found = image.topicByName(name)?.partitionCount;
+    const found = existing(name);
     const expected = wanted.get(name)?.partitions;
     if (found === undefined || expected === undefined) continue;
     wanted.delete(name);
