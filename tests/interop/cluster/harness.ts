@@ -4,11 +4,13 @@
  * With SKARAB_INTEROP_BROKER=jvm, `ours` is JVM Kafka as well, which validates a test.
  */
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { type ClusterPlan, ProcessCluster } from '../../harness/cluster/process-cluster.ts';
 import { until } from '../../harness/eventually.ts';
 import { type Distribution, type KafkaJvm, requireKafkaJvm, type ToolServer } from '../../harness/kafka-jvm/jvm.ts';
-import { skarab, type ToolResult } from '../harness.ts';
+import { requireThirdParty, scratchDirectory, skarab, type ToolResult } from '../harness.ts';
 
 export interface Tools {
   readonly jvm: KafkaJvm;
@@ -23,6 +25,20 @@ export async function requireTools(t: TestContext): Promise<Tools | undefined> {
   const server = jvm.toolServer();
   t.after(() => server.close());
   return { jvm, server, ours: process.env['SKARAB_INTEROP_BROKER'] === 'jvm' ? jvm : skarab };
+}
+
+/** Returns Kafka 3.9 with the two scripts that a cluster needs, or undefined if the test is skipped. */
+export async function requireKafka3(t: TestContext): Promise<Distribution | undefined> {
+  const software = await requireThirdParty(t, 'kafka-3');
+  if (software === undefined) return undefined;
+  const directory = await scratchDirectory(t);
+  const java = `exec java -Xmx256M -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.logFile=System.out -cp '${software.kafka3}'`;
+  for (const [name, main] of Object.entries({
+    'kafka-storage': 'kafka.tools.StorageTool',
+    'kafka-server-start': 'kafka.Kafka',
+  }))
+    writeFileSync(join(directory, name), `#!/bin/sh\n${java} ${main} "$@"\n`, { mode: 0o755 });
+  return { bin: (name) => join(directory, name) };
 }
 
 /** Starts a cluster that ends with the test. */

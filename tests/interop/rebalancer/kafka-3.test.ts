@@ -1,33 +1,17 @@
 /** The rebalancer against three JVM brokers of Kafka 3.9, which does not list brokers that are down. */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { Kafka } from '@skarab/client';
 import { Rebalancer } from '@skarab/rebalancer/engine';
 import { until } from '../../harness/eventually.ts';
-import type { Distribution } from '../../harness/kafka-jvm/jvm.ts';
-import { startCluster } from '../cluster/harness.ts';
-import { requireThirdParty, scratchDirectory } from '../harness.ts';
+import { requireKafka3, startCluster } from '../cluster/harness.ts';
 
 const ORIGIN = { client: 'test', reason: 'test' };
 
-/** Writes the two scripts that a cluster needs. */
-function distributionOf(classPath: string, directory: string): Distribution {
-  const java = `exec java -Xmx256M -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.logFile=System.out -cp '${classPath}'`;
-  for (const [name, main] of Object.entries({
-    'kafka-storage': 'kafka.tools.StorageTool',
-    'kafka-server-start': 'kafka.Kafka',
-  }))
-    writeFileSync(join(directory, name), `#!/bin/sh\n${java} ${main} "$@"\n`, { mode: 0o755 });
-  return { bin: (name) => join(directory, name) };
-}
-
 test('throttles, adjusts and stops moves on Kafka 3.9, empties a broker, and keeps the rack of one that is down', async (t) => {
-  const software = await requireThirdParty(t, 'kafka-3');
-  if (software === undefined) return;
-  const distribution = distributionOf(software.kafka3, await scratchDirectory(t));
+  const distribution = await requireKafka3(t);
+  if (distribution === undefined) return;
   const cluster = await startCluster(t, {
     nodes: [...'aab'].map((rack, index) => ({
       id: index + 1,

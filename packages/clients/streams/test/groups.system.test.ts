@@ -140,7 +140,7 @@ test('says in one sentence why it cannot start', async (t) => {
     start(copy('absent', 'out'), { applicationId: 'b' }),
     start(copy('three', 'absent'), { applicationId: 'c' }),
     start(global, { applicationId: 'd' }),
-    old.start(copy('three', 'out'), { applicationId: 'e' }),
+    old.start(copy('three', 'out'), { applicationId: 'e', groupProtocol: 'streams' }),
     start(copy('three', 'out'), { applicationId: 'f', commitInterval: 1 } as never),
     start(copy('three', 'out'), { applicationId: 'f', commitIntervalMs: 60_000 }),
     start(copy('three', 'out'), { applicationId: 'g', consumer: { defaultApiTimeoutMs: 100 } }, closed),
@@ -154,7 +154,7 @@ test('says in one sentence why it cannot start', async (t) => {
     'cannot run b: Source topics absent are missing (create them, or check their names)',
     'cannot run c: Output topics absent are missing (create them, or check their names)',
     'cannot run d: the topic absent of a global table is missing (create it, or check its name)',
-    'cannot run e: the brokers have no streams groups (use Kafka 4.2 or later with the feature streams.version=1)',
+    'cannot run e: the brokers have no streams groups (set groupProtocol to auto or classic)',
     'Unknown option commitInterval; did you mean commitIntervalMs?',
     'Invalid value 60000 for configuration commitIntervalMs: must be at most half of transactionTimeoutMs, which is 60000',
   ]);
@@ -189,47 +189,50 @@ test('closes an idle window by the clock, but not while the broker is silent', a
   await untilLatest('out', { a: '1' });
 });
 
-test('needs only the ACLs that the manual lists', async (t) => {
-  const { broker, admin, start, untilLatest } = await sceneOf(
-    t,
-    { lines: 1, counts: 1 },
-    {
-      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-      'allow.everyone.if.no.acl.found': 'true',
-    },
-  );
+for (const groupProtocol of ['auto', 'classic'] as const)
+  test(`needs only the ACLs that the manual lists, with groupProtocol ${groupProtocol}`, async (t) => {
+    const { broker, admin, start, untilLatest } = await sceneOf(
+      t,
+      { lines: 1, counts: 1 },
+      {
+        'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+        'allow.everyone.if.no.acl.found': 'true',
+      },
+    );
 
-  const allow = (principal: string, resourceType: string, resourceName: string, operations: string) =>
-    operations.split(' ').map((operation) => {
-      const patternType = resourceName.endsWith('-') ? 'PREFIXED' : 'LITERAL';
-      return {
-        principal,
-        host: '*',
-        permissionType: 'ALLOW',
-        resourceType,
-        resourceName,
-        patternType,
-        operation,
-      } as AclBinding;
+    const allow = (principal: string, resourceType: string, resourceName: string, operations: string) =>
+      operations.split(' ').map((operation) => {
+        const patternType = resourceName.endsWith('-') ? 'PREFIXED' : 'LITERAL';
+        return {
+          principal,
+          host: '*',
+          permissionType: 'ALLOW',
+          resourceType,
+          resourceName,
+          patternType,
+          operation,
+        } as AclBinding;
+      });
+
+    await admin.createAcls([
+      // With an ACL for everything, the principal has only what it is allowed.
+      ...['TOPIC', 'GROUP', 'TRANSACTIONAL_ID'].flatMap((type) => allow('User:other', type, '*', 'ALL')),
+      ...allow('User:ANONYMOUS', 'GROUP', 'app', 'READ'),
+      ...allow('User:ANONYMOUS', 'TRANSACTIONAL_ID', 'app-', 'WRITE'),
+      ...allow('User:ANONYMOUS', 'TOPIC', 'app-', 'CREATE READ WRITE DELETE'),
+      ...allow('User:ANONYMOUS', 'TOPIC', 'lines', 'READ'),
+      ...allow('User:ANONYMOUS', 'TOPIC', 'counts', 'WRITE'),
+    ]);
+    await broker.produce('lines', lines('a a'));
+
+    const { streams, events } = await start(wordCount().app, { groupProtocol });
+    await untilLatest('counts', { a: '2' });
+    await streams.close();
+    assert.deepEqual(
+      events.filter(({ message }) => /authoriz/i.test(message)),
+      [],
+    );
+    await assert.rejects(start(wordCount().app, { applicationId: 'other', groupProtocol }), {
+      code: /AUTHORIZATION_FAILED$/,
     });
-
-  await admin.createAcls([
-    // With an ACL for everything, the principal has only what it is allowed.
-    ...['TOPIC', 'GROUP', 'TRANSACTIONAL_ID'].flatMap((type) => allow('User:other', type, '*', 'ALL')),
-    ...allow('User:ANONYMOUS', 'GROUP', 'app', 'READ'),
-    ...allow('User:ANONYMOUS', 'TRANSACTIONAL_ID', 'app-', 'WRITE'),
-    ...allow('User:ANONYMOUS', 'TOPIC', 'app-', 'CREATE READ WRITE DELETE'),
-    ...allow('User:ANONYMOUS', 'TOPIC', 'lines', 'READ'),
-    ...allow('User:ANONYMOUS', 'TOPIC', 'counts', 'WRITE'),
-  ]);
-  await broker.produce('lines', lines('a a'));
-
-  const { streams, events } = await start(wordCount().app);
-  await untilLatest('counts', { a: '2' });
-  await streams.close();
-  assert.deepEqual(
-    events.filter(({ message }) => /authoriz/i.test(message)),
-    [],
-  );
-  await assert.rejects(start(wordCount().app, { applicationId: 'other' }), { code: /AUTHORIZATION_FAILED$/ });
-});
+  });

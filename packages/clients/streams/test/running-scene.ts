@@ -46,6 +46,7 @@ export interface Scene {
 }
 
 const QUICK_GROUPS = {
+  'group.initial.rebalance.delay.ms': '0',
   'group.streams.initial.rebalance.delay.ms': '0',
   'group.streams.assignment.interval.ms': '0',
   'group.streams.min.heartbeat.interval.ms': '50',
@@ -93,6 +94,7 @@ export async function sceneOf(
       applicationId: 'app',
       stateDirectory: directory,
       commitIntervalMs: 10,
+      heartbeatIntervalMs: 100,
       transactionTimeoutMs: 60_000,
     };
 
@@ -133,4 +135,8 @@ function memberOf(streams: Streams, events: StreamsEvent[]): RunningMember {
 /** Returns records for `broker.produce`, whose keys count up. */
 export function lines(...values: readonly string[]): { key: string; value: string }[] {
   return values.map((value, index) => ({ key: String(index), value }));
+}
+
+export function protocolOf({ events }: RunningMember): string | undefined {
+  return events.find((event) => event.type === 'joined')?.protocol;
 }

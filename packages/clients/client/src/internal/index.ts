@@ -9,6 +9,12 @@ export { type CommittedPosition, GroupOffsets } from '../consumer/group-offsets.
 export { PartitionReader } from '../consumer/partition-reader.ts';
 export type { AssignedPartition } from '../core/consumer/assigned-partition.ts';
 export { nameOf } from '../core/consumer/assignment.ts';
+export {
+  decodeAssignmentData,
+  decodeSubscription,
+  encodeAssignment,
+  encodeSubscription,
+} from '../core/consumer/embedded-protocol.ts';
 export type { MemberIdentity } from '../core/consumer/group-member.ts';
 export { type RecordDelivery, sizeOf } from '../producer/record-entry.ts';
 export { checkNames } from '../settings/option-names.ts';

@@ -82,13 +82,23 @@ export class CoordinatorRequests {
         errorCode,
       ]);
 
-    const { generationId = -1, memberId = '', groupInstanceId = null } = group;
+    const { memberId = '', groupInstanceId = null } = group;
     const topics = topicsOf(offsets);
-    const request = newTxnOffsetCommitRequest({ ...common, generationId, memberId, groupInstanceId, topics });
     const coordinator = new CoordinatorChannel(this.#cluster, CoordinatorType.GROUP, groupId);
-    await this.#repeat(coordinator, usesV2 ? txnOffsetCommitApi : offsetsV1, request, ({ topics: results }) =>
-      results.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode)),
-    );
+    const commit = async (generationId: number): Promise<void> => {
+      const request = newTxnOffsetCommitRequest({ ...common, generationId, memberId, groupInstanceId, topics });
+      try {
+        await this.#repeat(coordinator, usesV2 ? txnOffsetCommitApi : offsetsV1, request, ({ topics: results }) =>
+          results.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode)),
+        );
+      } catch (error) {
+        const isStale = error instanceof ApiError && error.code === 'ILLEGAL_GENERATION';
+        const next = isStale ? await group.nextGeneration?.(generationId) : undefined;
+        if (next === undefined) throw error;
+        await commit(next);
+      }
+    };
+    await commit(group.generationId ?? -1);
   }
 
   /**

@@ -16,6 +16,11 @@ export interface GroupMetadata {
   readonly generationId?: number | undefined;
   /** The `group.instance.id` of a static member. */
   readonly groupInstanceId?: string | null | undefined;
+  /**
+   * @internal Called when the coordinator has rejected a generation. Resolves with a later one for another attempt, if
+   * the member has owned its partitions all the while.
+   */
+  readonly nextGeneration?: (rejected: number) => Promise<number | undefined>;
 }
 
 /** The offset to commit for one partition. */

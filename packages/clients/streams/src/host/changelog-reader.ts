@@ -15,7 +15,8 @@
  * active task restores to the high watermark, 150, and waits until the open transaction is aborted.
  *
  * If the topic ID has changed, or the checkpoint is outside the log, the local state does not belong to this changelog.
- * It is then deleted and restored from the beginning.
+ * It is then deleted and restored from the beginning. So is a state that may have missed tombstones; see
+ * tombstone-check.ts. For the one case in which the state is kept instead, see changelog-guard.ts.
  *
  * The reader has its own connections and works in short time slices, so restoration and running tasks do not block each
  * other.
@@ -28,11 +29,13 @@ import { sourceFilter } from '../core/task/source-filter.ts';
 import type { InputRecord, TaskEvent } from '../core/task/task-ports.ts';
 import type { StorePlan } from '../core/topology/store-plan.ts';
 import { CorruptedStateError } from '../engines/engine.ts';
+import type { ChangelogGuard } from './changelog-guard.ts';
 import type { StateManager } from './state-manager.ts';
 import type { RestoreProgress } from './streams-events.ts';
 import type { StreamsConfig } from './streams-options.ts';
 import type { StreamsTelemetry } from './streams-telemetry.ts';
 import { type Checkpoint, checkpointOf, type StoreState, type TaskState } from './task-state.ts';
+import { TombstoneCheck } from './tombstone-check.ts';
 
 /** One partition of the changelog of a store. */
 export interface Changelog {
@@ -58,8 +61,17 @@ interface Restore extends Changelog {
   readonly apply: (record: InputRecord) => void;
   readonly end: (error?: unknown) => void;
   reportedAtMs: number;
-  /** Whether fetched records are waiting for their schemas to load. */
+  /** The value of `AssignedPartition.gaps` at the last check for missed tombstones. */
+  gaps: number;
+  /** Whether fetched records are waiting for their schemas to load, or for that check. */
   isWaiting?: boolean;
+}
+
+interface ReaderDependencies {
+  readonly stateManager: StateManager;
+  readonly guard: ChangelogGuard;
+  readonly telemetry: StreamsTelemetry;
+  readonly config: StreamsConfig;
 }
 
 const RECORDS_PER_STEP = 500;
@@ -70,16 +82,19 @@ export class ChangelogReader {
   readonly #stateManager: StateManager;
   readonly #config: StreamsConfig;
   readonly #telemetry: StreamsTelemetry;
+  readonly #guard: ChangelogGuard;
+  readonly #tombstones: TombstoneCheck;
+  /**
+   * The checkpoints of stores that are being loaded for the first time. Gaps do not make them start again, because the
+   * next attempt would meet the same gaps.
+   */
+  readonly #fresh = new WeakSet<Checkpoint>();
   readonly #restores = new Map<AssignedPartition, Restore>();
 
   constructor(
     cluster: Cluster,
     options: ConsumerOptions<never, never>,
-    {
-      stateManager,
-      telemetry,
-      config,
-    }: { readonly stateManager: StateManager; readonly telemetry: StreamsTelemetry; readonly config: StreamsConfig },
+    { stateManager, guard, telemetry, config }: ReaderDependencies,
   ) {
     const mismatch = (what: string) => (assigned: AssignedPartition) =>
       this.#restores.get(assigned)?.end(new CorruptedStateError(`${nameOf(assigned)} ${what}`));
@@ -94,6 +109,8 @@ export class ChangelogReader {
       onTruncated: mismatch('has lost records that the local state has'),
       onStepped: () => this.#step(),
     });
+    this.#guard = guard;
+    this.#tombstones = new TombstoneCheck(cluster, this.#reader.context);
   }
 
   /**
@@ -123,7 +140,20 @@ export class ChangelogReader {
    * @throws the signal's abort reason.
    */
   async restore(changelog: Changelog, end: RestoreEnd, signal: AbortSignal): Promise<void> {
+    const { key, serdeTopic: topic, changelogConfigs } = changelog.store.plan;
+    const isOwn = changelogConfigs !== undefined;
+    if (!isOwn) await key.prepareTopic?.({ topic, isKey: true }, 'write');
+    try {
+      await this.#restore(changelog, end, signal);
+    } catch (error) {
+      if (isOwn && error instanceof CorruptedStateError) await this.#guard.verify([topic]);
+      throw error;
+    }
+  }
+
+  async #restore(changelog: Changelog, end: RestoreEnd, signal: AbortSignal): Promise<void> {
     const reader = this.#reader;
+    const startedAtMs = reader.context.clock.nowMs();
     const place = { topic: changelog.store.plan.changelog!, partition: changelog.partition };
     const [[firstOffset], [latest]] = await Promise.all([
       reader.offsetsAt('earliest', [place], { signal }),
@@ -132,11 +162,22 @@ export class ChangelogReader {
         : reader.offsetsAt('latest', [place], { signal }, end === 'stable' ? 'read_committed' : 'read_uncommitted'),
     ]);
     const { topicId } = await reader.context.cluster.leaderOf(place.topic, place.partition);
+    if (changelog.store.plan.changelogConfigs !== undefined) {
+      // An empty changelog is never fetched, so nothing else would reveal that the cached topic ID is stale.
+      if (latest === 0) await this.#guard.verify([place.topic]);
+      await this.#guard.check(place.topic, topicId);
+    }
     signal.throwIfAborted();
 
     const checkpoint = checkpointOf(changelog.store, place.partition);
     const endOffset = Math.max(firstOffset!, latest!);
-    if (checkpoint.topicId === undefined) Object.assign(checkpoint, { topicId, offset: firstOffset });
+    if (checkpoint.topicId === undefined) {
+      Object.assign(checkpoint, { topicId, offset: firstOffset, syncedAtMs: startedAtMs });
+      this.#fresh.add(checkpoint);
+    }
+    // Retention has emptied the log up to and including the marker, which the store does not need.
+    if (checkpoint.isAtMarker && firstOffset === checkpoint.offset + 1)
+      Object.assign(checkpoint, { offset: firstOffset, isAtMarker: false });
     if (checkpoint.topicId !== topicId) throw new CorruptedStateError(`${nameOf(place)} was created again`);
     // Accept a checkpoint beyond the end if `end` is `stable`. A standby or an earlier process may have read past the
     // current last stable offset.
@@ -145,8 +186,11 @@ export class ChangelogReader {
         `the local state is at offset ${checkpoint.offset} of ${nameOf(place)}, which is not between ${firstOffset} and ${endOffset}`,
       );
 
+    changelog.store.lag = Math.max(0, endOffset - checkpoint.offset);
     if (end === 'never') await this.#read(changelog, checkpoint, Number.POSITIVE_INFINITY, signal);
     else if (checkpoint.offset < endOffset) await this.#read(changelog, checkpoint, endOffset, signal);
+    this.#fresh.delete(checkpoint);
+    if (typeof end !== 'number') checkpoint.syncedAtMs = startedAtMs;
   }
 
   /** Resumes restoration. Call it when the state cache may have free space again. */
@@ -155,17 +199,19 @@ export class ChangelogReader {
   }
 
   close(): Promise<void> {
+    this.#guard.close();
     return this.#reader.close();
   }
 
   #read(changelog: Changelog, checkpoint: Checkpoint, endOffset: number, signal: AbortSignal): Promise<void> {
     const { store, partition } = changelog;
     const report = (event: TaskEvent): void => this.#telemetry.report({ ...event, task: changelog.state.name });
-    const accepts = sourceFilter(store.plan, partition, { ...this.#config, report });
+    const filter = sourceFilter(store.plan, partition, { ...this.#config, report });
     const write = changelogApplier(store.plan, store.bytes);
 
     const apply = (record: InputRecord): void => {
-      if (accepts(record)) write(record);
+      const accepted = filter(record);
+      if (accepted !== undefined) write(accepted);
     };
 
     const { promise, resolve, reject } = Promise.withResolvers<void>();
@@ -189,6 +235,7 @@ export class ChangelogReader {
       apply,
       end,
       reportedAtMs: 0,
+      gaps: assigned.gaps,
     };
 
     signal.addEventListener('abort', abort);
@@ -226,6 +273,9 @@ export class ChangelogReader {
 
     const position = assigned.position!.offset;
     const loads = loadSchemas(restore.store.plan, records);
+    if (assigned.gaps > restore.gaps && !this.#fresh.has(restore.checkpoint))
+      loads.push(this.#tombstones.onGap(assigned.topic, restore.checkpoint));
+    restore.gaps = assigned.gaps;
     restore.isWaiting = loads.length > 0;
 
     if (!restore.isWaiting) this.#apply(assigned, restore, records, position);
@@ -254,6 +304,13 @@ export class ChangelogReader {
       return;
     }
     checkpoint.offset = Math.min(position, endOffset);
+    checkpoint.isAtMarker = false;
+    if (checkpoint.offset >= assigned.endOffset) {
+      const { clock } = this.#reader.context;
+      checkpoint.syncedAtMs = Math.floor(clock.nowMs() - (clock.monotonicMs() - assigned.respondedAtMs));
+      this.#fresh.delete(checkpoint);
+    }
+    restore.store.lag = progressOf(assigned, restore).endOffset - checkpoint.offset;
     this.#stateManager.commit(state);
     const isDone = checkpoint.offset >= endOffset;
     if (isDone) restore.end();

@@ -57,6 +57,13 @@ export class HostedTask {
     return this.#start !== undefined;
   }
 
+  /** Whether the task is running, or is a standby within `acceptableRecoveryLag` of the ends of its changelogs. */
+  get isCaughtUp(): boolean {
+    if (this.id.role === 'active' || this.state === undefined) return this.run !== undefined;
+    const lag = this.#logged(this.state).reduce((sum, store) => sum + (store.lag ?? Number.POSITIVE_INFINITY), 0);
+    return lag <= this.#dependencies.config.acceptableRecoveryLag;
+  }
+
   /**
    * Starts restoring the task, unless it is already restoring or running. This member's previous transaction must have
    * ended.
@@ -115,7 +122,7 @@ export class HostedTask {
    */
   async #prepare(state: TaskState | undefined, signal: AbortSignal): Promise<void> {
     const { changelogReader, inputs, config, wake } = this.#dependencies;
-    const { sourceTopics, repartitionSources } = this.#subtopology;
+    const { sourceTopics, repartitionSources, nodes } = this.#subtopology;
     const { partition } = this.id;
     const all = [...sourceTopics, ...repartitionSources.map(({ name }) => name)];
 
@@ -132,8 +139,13 @@ export class HostedTask {
       }),
     );
 
+    const tableTopics = nodes
+      .flatMap(({ source }) => (source?.role === 'table' ? source.topics : []))
+      .map(({ name }) => name);
     const wanted = topics.map((topic): WantedInput => {
-      const reset = sourceTopics.includes(topic) ? config.autoOffsetReset : 'earliest';
+      // A table that started at its end would lack its rows.
+      const isTable = config.autoOffsetReset === 'latest' && tableTopics.includes(topic);
+      const reset = sourceTopics.includes(topic) && !isTable ? config.autoOffsetReset : 'earliest';
       return { topic, partition, committedOffset: offsetOf(topic), reset };
     });
     const starts = await inputs.find(wanted, signal);

@@ -1,6 +1,6 @@
 /** Runs an interactive query: finds the task that owns a key, and reads its committed state. */
 import { KafkaError, StateError, sleep, TimeSlice } from '@skarab/base';
-import { partitionForKey } from '@skarab/records';
+import type { SerdeTraits } from '../core/formats/serdes.ts';
 import { keyOf } from '../core/runtime/assignment.ts';
 import type { CachedStore } from '../core/runtime/cached-store.ts';
 import type { ByteStore } from '../core/state/byte-store.ts';
@@ -12,8 +12,9 @@ import type {
   WindowEntry,
   WindowReader,
 } from '../core/state/store-types.ts';
-import { serializePartitionKey } from '../core/state/windowed-entries.ts';
+import { samplePartitionKeys, serializePartitionKey } from '../core/state/windowed-entries.ts';
 import type { StorePlan, Subtopology } from '../core/topology/plan.ts';
+import { findPartitioner, type KeyPartitioner, PARTITIONERS } from './key-placement.ts';
 import type { Member } from './member.ts';
 import { type KeyOwner, NotOwnerError, type QueryOptions } from './query-types.ts';
 
@@ -22,6 +23,12 @@ type Reader = KeyValueReader<unknown, unknown> & VersionedReader<unknown, unknow
 const DEFAULT_TIMEOUT_MS = 10_000;
 const POLL_MS = 20;
 const GLOBAL = -1;
+/**
+ * How many keys show the partitioner. With two partitions, a wrong one explains them all once in four billion times.
+ */
+const SAMPLE_LENGTH = 32;
+/** How long a partitioner that a full sample has shown is used without another sample. */
+const SAMPLE_MAX_AGE_MS = 10_000;
 
 /**
  * Implements the query methods for all kinds of stores. The overloads of `Streams.query` expose only those that fit the
@@ -43,6 +50,8 @@ export class MemberQuery {
       throw new StateError(
         `the application has no store ${name}; its stores are ${all.map((store) => store.name).join(', ')}`,
       );
+    if (typeof options.partitioner === 'string' && !Object.hasOwn(PARTITIONERS, options.partitioner))
+      throw new TypeError(`partitioner must be a function, or one of ${Object.keys(PARTITIONERS).join(', ')}`);
     this.#member = member;
     this.#plan = plan;
     this.#subtopology = subtopologies.find(({ stores }) => stores.includes(plan));
@@ -51,7 +60,13 @@ export class MemberQuery {
 
   async ownerOf(key: unknown): Promise<KeyOwner> {
     const isInner = typeof key !== 'object' || key === null || !('key' in key && 'start' in key);
-    return this.#ownerOf(await this.#partitionOf(key, isInner));
+    const { layout, key: serde } = this.#plan;
+    const isWindowed = 'retentionMs' in layout || (isInner && (serde as SerdeTraits).windowSize !== undefined);
+    const has = (reader: Reader): boolean =>
+      isWindowed
+        ? [...reader.windows(key)].length > 0
+        : (reader as VersionedReader<unknown, unknown>).get(key) !== undefined;
+    return this.#ownerOf(await this.#locate(key, isInner, has));
   }
 
   async owners(): Promise<KeyOwner[]> {
@@ -69,14 +84,9 @@ export class MemberQuery {
   }
 
   async *entries(range?: KeyRange<unknown>): AsyncGenerator<[unknown, unknown]> {
-    const { context, group } = this.#member.dependencies;
+    const { context } = this.#member.dependencies;
     await this.#prepare();
-    const own = group.member.target.filter(
-      ({ subtopology, role }) =>
-        subtopology === this.#subtopology?.id && (role === 'active' || this.#options.allowStale),
-    );
-    const partitions =
-      this.#subtopology === undefined ? [GLOBAL] : own.map(({ partition }) => partition).sort((a, b) => a - b);
+    const partitions = this.#subtopology === undefined ? [GLOBAL] : this.#ownPartitions();
     const slice = new TimeSlice(context.clock);
     for (const partition of partitions) {
       await this.#untilReadable(partition);
@@ -88,7 +98,10 @@ export class MemberQuery {
   }
 
   async #read<Result>(key: unknown, isInner: boolean, read: (reader: Reader) => Result): Promise<Result> {
-    const partition = await this.#partitionOf(key, isInner);
+    const partition = await this.#locate(key, isInner, (reader) => {
+      const result = read(reader);
+      return Array.isArray(result) && isInner ? result.length > 0 : result !== undefined;
+    });
     await this.#untilReadable(partition);
     return read(this.#createReader(partition));
   }
@@ -102,10 +115,78 @@ export class MemberQuery {
     if (this.#member.isClosing) throw new StateError('the application is closed');
   }
 
-  async #partitionOf(key: unknown, isInner: boolean): Promise<number> {
+  /**
+   * Returns the partition that has the key, or that would have it. `has` looks for the key in one partition.
+   *
+   * @throws KafkaError with the code UNKNOWN_PARTITIONER.
+   */
+  async #locate(key: unknown, isInner: boolean, has: (reader: Reader) => boolean): Promise<number> {
     await this.#prepare();
     const bytes = serializePartitionKey(this.#plan, this.#subtopology, key, isInner);
-    return this.#subtopology === undefined ? GLOBAL : partitionForKey(bytes, await this.#taskCount());
+    if (this.#subtopology === undefined) return GLOBAL;
+    const count = await this.#taskCount();
+    const { partitioner: given } = this.#options;
+    if (given !== undefined)
+      return this.#checked((typeof given === 'string' ? PARTITIONERS[given] : given)(bytes, count), count);
+    const usual = PARTITIONERS.murmur2(bytes, count);
+    if (this.#subtopology.sourceTopics.length === 0 || count === 1) return usual;
+
+    for (let isLastTry = false; ; isLastTry = true) {
+      const readable = this.#ownPartitions().filter((partition) => this.#storeOf(partition) !== undefined);
+      const likeliestFirst = readable.toSorted((a, b) => Number(b === usual) - Number(a === usual));
+      const found = likeliestFirst.find((partition) => has(this.#createReader(partition)));
+      if (found !== undefined) return found;
+
+      const { partitioner, isCertain } = this.#sample(readable, count);
+      const restoring = this.#ownPartitions().filter((partition) => !readable.includes(partition));
+      if (partitioner !== undefined && (isCertain || restoring.length === 0)) return partitioner(bytes, count);
+      if (readable.length === count) return usual;
+      if (restoring.length === 0) throw this.#unknownPartitioner();
+      if (isLastTry) throw this.#notReady();
+      await Promise.all(restoring.map((partition) => this.#untilReadable(partition)));
+    }
+  }
+
+  /** Finds the partitioner from the first keys of these partitions. */
+  #sample(
+    partitions: readonly number[],
+    count: number,
+  ): { partitioner: KeyPartitioner | undefined; isCertain: boolean } {
+    const { partitioners, dependencies } = this.#member;
+    const nowMs = dependencies.context.clock.monotonicMs();
+    const known = partitioners.get(this.#plan);
+    if (known !== undefined && nowMs < known.untilMs) return { partitioner: known.partitioner, isCertain: true };
+
+    const keys = partitions.flatMap((partition) =>
+      samplePartitionKeys(this.#plan, this.#subtopology!, this.#committed(partition), SAMPLE_LENGTH).map((key) => ({
+        key,
+        partition,
+      })),
+    );
+    const partitioner = findPartitioner(keys, count);
+    const isCertain = new Set(keys.map(({ key }) => key.join())).size >= SAMPLE_LENGTH;
+    if (isCertain) partitioners.set(this.#plan, { partitioner, untilMs: nowMs + SAMPLE_MAX_AGE_MS });
+    return { partitioner, isCertain };
+  }
+
+  #checked(partition: number, count: number): number {
+    if (Number.isInteger(partition) && partition >= 0 && partition < count) return partition;
+    throw new RangeError(`the partitioner has returned ${partition}, but ${this.#plan.name} has ${count} partitions`);
+  }
+
+  #unknownPartitioner(): KafkaError {
+    const text = `another member may have the key, because no known partitioner has placed the keys of ${this.#plan.name}`;
+    return new KafkaError('UNKNOWN_PARTITIONER', `${text} (pass the option partitioner, or repartition the input)`);
+  }
+
+  #ownPartitions(): number[] {
+    return this.#member.dependencies.group.member.target
+      .filter(
+        ({ subtopology, role }) =>
+          subtopology === this.#subtopology?.id && (role === 'active' || this.#options.allowStale),
+      )
+      .map(({ partition }) => partition)
+      .sort((a, b) => a - b);
   }
 
   async #taskCount(): Promise<number> {
@@ -161,24 +242,27 @@ export class MemberQuery {
     return isReadable ? task?.state?.stores.get(name)?.bytes : undefined;
   }
 
-  /**
-   * Returns a reader of a partition's committed state. Each read looks the store up again, because the task may move
-   * during a long scan.
-   */
   #createReader(partition: number): Reader {
+    return storeReader(this.#plan, this.#committed(partition)) as Reader;
+  }
+
+  /**
+   * Returns a partition's committed state. Each read looks the store up again, because the task may move during a long
+   * scan.
+   */
+  #committed(partition: number): ByteStore {
     const current = (): CachedStore => {
       const store = this.#member.isClosing ? undefined : this.#storeOf(partition);
       if (store === undefined) throw this.#notReady();
       return store;
     };
-    const committed: ByteStore = {
+    return {
       get: (key) => current().getCommitted(key),
       range: (from, to, reverse, limit) => current().rangeCommitted(from, to, reverse, limit),
       put: () => {
         throw new StateError('a query cannot change a store');
       },
     };
-    return storeReader(this.#plan, committed) as Reader;
   }
 
   #notReady(): KafkaError {

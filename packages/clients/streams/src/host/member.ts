@@ -5,16 +5,19 @@ import { join } from 'node:path';
 import { KafkaError, StorageError, withDeadline } from '@skarab/base';
 import type { ClientMetric, Cluster, ConsumerOptions, ProducerOptions } from '@skarab/client';
 import { type ClientContext, KeepAlive } from '@skarab/client/internal';
+import type { LocalState } from '../core/runtime/classic-protocol.ts';
 import { heartbeatTopology } from '../core/runtime/heartbeat-topology.ts';
-import type { Plan } from '../core/topology/plan.ts';
+import type { Plan, StorePlan } from '../core/topology/plan.ts';
 import type { Engine } from '../engines/engine.ts';
 import { MemoryEngine } from '../engines/memory-engine.ts';
 import { SqliteEngine } from '../engines/sqlite-engine.ts';
 import { defaultStateDirectory } from '../engines/state-directory.ts';
+import { ChangelogGuard } from './changelog-guard.ts';
 import { ChangelogReader } from './changelog-reader.ts';
 import { GlobalTables } from './global-tables.ts';
 import { GroupSession } from './group-session.ts';
 import { InputReader } from './input-reader.ts';
+import type { KeyPartitioner } from './key-placement.ts';
 import type { MemberDependencies } from './member-dependencies.ts';
 import { QuerySerdes } from './query-serdes.ts';
 import { RecordCollector } from './record-collector.ts';
@@ -44,6 +47,8 @@ export class Member {
   readonly loop: TaskLoop;
   readonly globals: GlobalTables;
   readonly querySerdes: QuerySerdes;
+  /** The partitioners that queries have found for the keys of stores. */
+  readonly partitioners: Map<StorePlan, { partitioner: KeyPartitioner | undefined; untilMs: number }> = new Map();
   /** Resolves once the member has joined the group and its producer is ready. */
   readonly joined: Promise<void>;
   /** Resolves when the member has shut down. Rejects with the fatal error if there was one. */
@@ -53,6 +58,7 @@ export class Member {
   readonly #purger: RepartitionPurger;
   readonly #joining = Promise.withResolvers<void>();
   readonly #ending = new AbortController();
+  #scan: 'needed' | 'running' | 'done' = 'needed';
   /** The first error that occurred during shutdown, after the task loop had already stopped. */
   #lateFailure: { readonly error: unknown } | undefined;
 
@@ -150,6 +156,7 @@ export class Member {
     const stateManager = new StateManager({ ...context, engine, config, telemetry, onWritten, fail });
     const changelogReader: ChangelogReader = new ChangelogReader(cluster, fetching('restore-consumer'), {
       stateManager,
+      guard: new ChangelogGuard(context, engine, fail),
       telemetry,
       config,
     });
@@ -167,8 +174,34 @@ export class Member {
       if (group.member.hasJoined) this.#joining.resolve();
       wake();
     };
-    const group: GroupSession = new GroupSession(description, { context, timeoutMs, telemetry, onChanged, fail });
+    const localStates = () => this.#localStates();
+    const group: GroupSession = new GroupSession(description, {
+      plan,
+      config,
+      context,
+      timeoutMs,
+      telemetry,
+      localStates,
+      onChanged,
+      fail,
+    });
     return { plan, config, context, telemetry, stateManager, changelogReader, inputs, group, wake, interrupt, fail };
+  }
+
+  /** See `ClassicPorts.localStates`. The first call starts reading the disk, which a streams group has no use for. */
+  #localStates(): LocalState[] | undefined {
+    const { stateManager, plan, group, fail } = this.dependencies;
+    if (this.#scan === 'needed') {
+      this.#scan = 'running';
+      stateManager.scan(plan).then(() => {
+        this.#scan = 'done';
+        group.wake();
+      }, fail);
+    }
+    if (this.#scan !== 'done') return undefined;
+
+    const caughtUp = new Set([...this.loop.tasks.values()].filter((task) => task.isCaughtUp).map(({ name }) => name));
+    return [...stateManager.offsets].map(([task, offset]) => ({ task, offset, isCaughtUp: caughtUp.has(task) }));
   }
 
   #fail(error: unknown): void {
@@ -209,7 +242,7 @@ export class Member {
     const { context, group, inputs, changelogReader, stateManager } = this.dependencies;
     this.isClosing = true;
     this.#ending.abort();
-    const left = withDeadline(context.clock, context.settings.requestTimeoutMs, group.leave(), () => {});
+    const left = withDeadline(context.clock, context.settings.requestTimeoutMs, group.leave(isClean), () => {});
     await Promise.all([
       left,
       this.#purger.close(isClean),

@@ -12,6 +12,17 @@ export interface QueryOptions {
    * seconds.
    */
   readonly timeoutMs?: number | undefined;
+  /**
+   * How the producers of the store's input have chosen the partition of a key: `murmur2` as in Java, `crc32` as in
+   * librdkafka, `fnv1a` as in Sarama, or a function of the serialized key. By default, the member tries these three on
+   * the keys that it has.
+   */
+  readonly partitioner?:
+    | 'murmur2'
+    | 'crc32'
+    | 'fnv1a'
+    | ((key: Uint8Array, partitionCount: number) => number)
+    | undefined;
 }
 
 /**
@@ -53,10 +64,11 @@ export class NotOwnerError extends KafkaError {
  *
  * - `NotOwnerError` if another member owns the key.
  * - A retriable `KafkaError` with the code STORE_NOT_READY if the store is not ready within the timeout.
+ * - A `KafkaError` with the code UNKNOWN_PARTITIONER if another member may have the key, but it is not known which.
  * - `StateError` if the application is closed.
  */
 export interface StoreQuery<Key> {
-  /** Returns the members that host a key. It assumes the default partitioner. */
+  /** Returns the members that host a key. */
   ownerOf(key: Key): Promise<KeyOwner>;
   /** Returns the members that host each partition, so that you can ask all of them for their `entries`. */
   owners(): Promise<KeyOwner[]>;

@@ -3,8 +3,9 @@
  * longer assigned.
  */
 import { type Clock, type Random, randomUuid, type Timer } from '@skarab/base';
+import { parseTaskName } from '../core/runtime/assignment.ts';
 import { StateCache } from '../core/runtime/state-cache.ts';
-import type { StorePlan } from '../core/topology/plan.ts';
+import type { Plan, StorePlan } from '../core/topology/plan.ts';
 import { CorruptedStateError, type Engine } from '../engines/engine.ts';
 import type { StreamsSettings } from './streams-settings.ts';
 import type { StreamsTelemetry } from './streams-telemetry.ts';
@@ -21,11 +22,15 @@ interface StateManagerDependencies {
   readonly fail: (error: unknown) => void;
 }
 
+const TASK_NAME = /^\d+_\d+$/;
+
 export class StateManager {
   readonly cache: StateCache;
   readonly #dependencies: StateManagerDependencies;
   readonly #opened = new Map<string, Promise<TaskState>>();
   readonly #states = new Set<TaskState>();
+  /** The `TaskState.offset` of each database that has been closed and not removed. */
+  readonly #closedOffsets = new Map<string, number>();
   /** The pending close and remove operations, keyed by database name. These promises never reject. */
   readonly #closing = new Map<string, Promise<void>>();
   /** The databases that were unused at the last cleanup, and have not been opened since. */
@@ -39,6 +44,27 @@ export class StateManager {
     this.#dependencies = dependencies;
     this.cache = new StateCache(dependencies.config.stateCacheBytes);
     void this.#cleanUp();
+  }
+
+  /** The `TaskState.offset` of each task whose state this member has. It is complete after `scan`. */
+  get offsets(): Map<string, number> {
+    const open = [...this.#states].map(({ name, offset }) => [name, offset] as const);
+    return new Map([...this.#closedOffsets, ...open].filter(([name]) => TASK_NAME.test(name)));
+  }
+
+  /**
+   * Reads the offsets of the tasks that earlier processes have left on the disk. Call it before any task is assigned.
+   *
+   * @throws the errors of the engine.
+   */
+  async scan({ subtopologies }: Plan): Promise<void> {
+    for (const name of await this.#dependencies.engine.list()) {
+      const stores = subtopologies.find(({ id }) => id === parseTaskName(name).subtopology)?.stores ?? [];
+      if (this.#isClosed || stores.length === 0) continue;
+      await this.open(name, stores);
+      this.release(name);
+      await this.#closing.get(name);
+    }
   }
 
   /**
@@ -62,6 +88,7 @@ export class StateManager {
       const state = await opened.catch(() => undefined);
       if (state === undefined) return;
       this.#states.delete(state);
+      this.#closedOffsets.set(name, state.offset);
       await state.write();
       state.close();
       if (state.failure instanceof CorruptedStateError) await this.#drop(name, state.failure);
@@ -105,9 +132,17 @@ export class StateManager {
   }
 
   #drop(task: string, { message }: CorruptedStateError): Promise<void> {
-    const { engine, telemetry } = this.#dependencies;
-    telemetry.report({ type: 'state-dropped', task, message: `restoring ${task} from the beginning: ${message}` });
-    return engine.remove(task);
+    this.#dependencies.telemetry.report({
+      type: 'state-dropped',
+      task,
+      message: `restoring ${task} from the beginning: ${message}`,
+    });
+    return this.#remove(task);
+  }
+
+  #remove(name: string): Promise<void> {
+    this.#closedOffsets.delete(name);
+    return this.#dependencies.engine.remove(name);
   }
 
   #inBackground(name: string, work: () => Promise<void>): void {
@@ -159,7 +194,7 @@ export class StateManager {
     const names = await engine.list();
     if (this.#isClosed) return;
     const unused = names.filter((name) => !this.#opened.has(name) && !this.#closing.has(name));
-    for (const name of unused) if (this.#unused.has(name)) this.#inBackground(name, () => engine.remove(name));
+    for (const name of unused) if (this.#unused.has(name)) this.#inBackground(name, () => this.#remove(name));
     this.#unused = new Set(unused);
     this.#cleanupTimer = clock.after(config.stateCleanupDelayMs, () => void this.#cleanUp());
   }

@@ -35,6 +35,8 @@ export interface RestoreProgress {
 /** Something that has happened in a running application. `message` is a sentence for a log. */
 export type StreamsEvent = { readonly message: string } & (
   | (TaskEvent & { readonly task: string })
+  /** Emitted once, when the group has accepted the member. */
+  | { readonly type: 'joined'; readonly protocol: 'streams' | 'classic' }
   | { readonly type: 'task'; readonly task: string; readonly role: TaskRole; readonly phase: TaskPhase }
   /** Emitted when a restoration starts, once a second while it runs, and when it ends. */
   | ({ readonly type: 'restore' } & RestoreProgress)

@@ -75,5 +75,11 @@ export function streamsConfig(options: StreamsOptions): StreamsConfig {
       String(commitIntervalMs),
       `must be at most half of transactionTimeoutMs, which is ${transactionTimeoutMs}`,
     );
+  if (settings.heartbeatIntervalMs >= settings.sessionTimeoutMs)
+    throw new ConfigError(
+      'heartbeatIntervalMs',
+      String(settings.heartbeatIntervalMs),
+      `must be less than sessionTimeoutMs, which is ${settings.sessionTimeoutMs}`,
+    );
   return { ...options, ...settings };
 }

@@ -21,11 +21,33 @@ export const streamsSettings = {
    * its last transaction to end.
    */
   transactionTimeoutMs: integer('transaction.timeout.ms', 10_000, 100),
+  /**
+   * The kind of group. With `auto`, an existing classic group stays classic, and any other group is a streams group if
+   * the brokers support that.
+   */
+  groupProtocol: choice('group.protocol', 'auto', ['auto', 'streams', 'classic']),
+  /**
+   * What `close` does with the member's tasks. With `auto`, members that keep running take them over, but a streams
+   * group whose members all close keeps its assignment for one session timeout. With `always`, the member leaves at
+   * once. With `never`, its tasks wait for its restart, at most for the session timeout.
+   */
+  leaveGroup: choice('', 'auto', ['auto', 'always', 'never']),
+  /** In a classic group: how many other members keep a copy of each task's state. */
+  standbyReplicas: integer('num.standby.replicas', 0),
+  /**
+   * In a classic group: how many changelog offsets a member's state may lack when a task moves to it. If it lacks more,
+   * the member first warms up while the task keeps running elsewhere.
+   */
+  acceptableRecoveryLag: integer('acceptable.recovery.lag', 10_000),
+  /** In a classic group: how long the tasks of a dead member are paused. */
+  sessionTimeoutMs: integer('session.timeout.ms', 45_000, 1),
+  /** In a classic group: the time between heartbeats, and so how soon a member learns of a rebalance. */
+  heartbeatIntervalMs: integer('heartbeat.interval.ms', 1000, 1),
   /** How long the group waits for this member to give up a task, before it removes the member. */
   rebalanceTimeoutMs: integer('max.poll.interval.ms', 300_000, 1),
   /**
    * Where an input starts if it has no committed offset, or if the committed offset is no longer in the log. With
-   * `none`, the application fails instead.
+   * `none`, the application fails instead. `latest` does not apply to tables, which need all their rows.
    */
   autoOffsetReset: choice('auto.offset.reset', 'earliest', ['earliest', 'latest', 'none']),
   /** The replication factor of the internal topics. Default: the broker's `default.replication.factor`. */
@@ -74,6 +96,14 @@ export const streamsSettings = {
    */
   deadLetters: text('errors.dead.letter.queue.topic.name', undefined),
 };
+
+/** The settings that a streams group takes from the brokers instead. */
+export const CLASSIC_SETTINGS = [
+  'standbyReplicas',
+  'acceptableRecoveryLag',
+  'sessionTimeoutMs',
+  'heartbeatIntervalMs',
+] as const;
 
 export type StreamsSettings = SettingsOf<typeof streamsSettings>;
 export type StreamsSettingOptions = OptionsOf<typeof streamsSettings>;

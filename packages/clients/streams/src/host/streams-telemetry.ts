@@ -11,7 +11,7 @@ import type { StreamsEvent } from './streams-events.ts';
 import type { StreamsConfig } from './streams-options.ts';
 
 const events = channel('skarab:streams:event');
-const INFO_EVENTS: ReadonlySet<StreamsEvent['type']> = new Set(['task', 'restore', 'waiting']);
+const INFO_EVENTS: ReadonlySet<StreamsEvent['type']> = new Set(['joined', 'task', 'restore', 'waiting']);
 
 export class StreamsTelemetry {
   readonly metrics: ClientContext['metrics'];

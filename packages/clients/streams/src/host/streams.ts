@@ -98,7 +98,7 @@ export class Streams implements AsyncDisposable {
   }
 
   /**
-   * Commits, leaves the group, and writes the state to disk.
+   * Commits, hands the tasks over as `leaveGroup` says, and writes the state to disk.
    *
    * @throws the error that has ended the application.
    * @throws KafkaError with the code TIMEOUT if the commit takes longer than `timeoutMs`, by default 30 seconds. The
@@ -124,7 +124,7 @@ export class Streams implements AsyncDisposable {
  * @throws ConfigError
  * @throws KafkaError if a topic is missing.
  * @throws KafkaError if the input topics of a join have different partition counts.
- * @throws KafkaError if the brokers cannot be reached, or do not support streams groups.
+ * @throws KafkaError if the brokers cannot be reached.
  * @throws the signal's abort reason.
  * @example
  * const streams = await startStreams(kafka, app, { applicationId: 'word-count' });

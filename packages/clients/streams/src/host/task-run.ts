@@ -130,6 +130,7 @@ export class TaskRun {
    * Call this once the offsets from `prepareCommit` are committed. Only then may the store changes be written to disk.
    */
   onCommitted(offsets: readonly OffsetToCommit[]): void {
+    const { config, context } = this.#dependencies;
     const { state, id } = this.#start;
     if (state === undefined) return;
     for (const store of state.stores.values()) {
@@ -138,7 +139,12 @@ export class TaskRun {
       const checkpoint = checkpointOf(store, id.partition);
       const offset =
         this.#written.get(changelog)?.nextOffset ?? offsets.find(({ topic }) => topic === changelog)?.offset;
-      checkpoint.offset = Math.max(checkpoint.offset, offset ?? 0);
+      const source = this.#inputs.find(({ topic }) => topic === changelog);
+      if (offset !== undefined && offset > checkpoint.offset) {
+        checkpoint.offset = offset;
+        checkpoint.isAtMarker = source === undefined && config.guarantee === 'exactly-once';
+      }
+      if (checkpoint.offset >= (source?.endOffset ?? 0)) checkpoint.syncedAtMs = context.clock.nowMs();
     }
     this.#dependencies.stateManager.commit(state);
   }

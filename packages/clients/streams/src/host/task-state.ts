@@ -11,6 +11,10 @@ export interface Checkpoint {
   /** The ID of the changelog topic, or undefined until the store has been restored for the first time. */
   topicId: Uuid | undefined;
   offset: number;
+  /** Whether the record at `offset` is the commit marker of the store's last transaction. */
+  isAtMarker?: boolean;
+  /** A wall-clock time before which the store lacks no record of the partition. */
+  syncedAtMs?: number;
 }
 
 export interface StoreState {
@@ -18,6 +22,8 @@ export interface StoreState {
   readonly table: string;
   readonly bytes: CachedStore;
   readonly checkpoints: Map<number, Checkpoint>;
+  /** The number of changelog offsets that were left to read at the last fetch, or undefined if that is unknown. */
+  lag: number | undefined;
 }
 
 /**
@@ -63,12 +69,18 @@ export class TaskState {
       for (const [table, plan] of tables) {
         const checkpoints = parseCheckpoints(database.checkpoints.get(table) ?? '');
         const bytes = new CachedStore(this.#watched(database.table(table)), cache);
-        this.stores.set(plan.name, { plan, table, bytes, checkpoints });
+        this.stores.set(plan.name, { plan, table, bytes, checkpoints, lag: undefined });
       }
     } catch (error) {
       this.close();
       throw error;
     }
+  }
+
+  /** The sum of the changelog offsets that the stores have reached. */
+  get offset(): number {
+    const all = [...this.stores.values()].flatMap(({ checkpoints }) => [...checkpoints.values()]);
+    return all.reduce((sum, { offset }) => sum + offset, 0);
   }
 
   get unwrittenBytes(): number {

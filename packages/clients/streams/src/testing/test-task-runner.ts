@@ -85,13 +85,9 @@ export class TestTaskRunner {
   store(plan: StorePlan, partition: number | undefined): ByteStore {
     return getOrInsert(this.#stores, `${plan.name}/${partition}`, () => {
       const bytes = new MemoryStore();
-      const apply = changelogApplier(plan, bytes);
+      const apply = this.#applierOf(plan, bytes);
       for (const record of this.logs.get(plan.changelog ?? '') ?? [])
-        if (
-          (partition ?? record.partition) === record.partition &&
-          !this.#undelivered.includes(record) &&
-          this.#accepts(plan, record)
-        )
+        if ((partition ?? record.partition) === record.partition && !this.#undelivered.includes(record))
           apply(record);
       return bytes;
     });
@@ -141,8 +137,7 @@ export class TestTaskRunner {
       const record = this.#undelivered[0];
       if (record === undefined) return true;
       const global = this.plan.globalStores.find(({ changelog }) => changelog === record.topic);
-      if (global !== undefined && this.#accepts(global, record))
-        changelogApplier(global, this.store(global, undefined))(record);
+      if (global !== undefined) this.#applierOf(global, this.store(global, undefined))(record);
       this.#undelivered.shift();
       due = this.#running.filter(
         ({ id, task }) => id.partition === record.partition && task.inputs.includes(record.topic),
@@ -151,9 +146,13 @@ export class TestTaskRunner {
     }
   }
 
-  #accepts(plan: StorePlan, record: LoggedRecord): boolean {
+  #applierOf(plan: StorePlan, bytes: ByteStore): (record: LoggedRecord) => void {
     const report = (event: TaskEvent): void => void this.events.push(event);
-    return sourceFilter(plan, record.partition, { ...this.#settings, report })(record);
+    const apply = changelogApplier(plan, bytes);
+    return (record) => {
+      const accepted = sourceFilter(plan, record.partition, { ...this.#settings, report })(record);
+      if (accepted !== undefined) apply(accepted);
+    };
   }
 
   #finish({ id, task }: Running): boolean {

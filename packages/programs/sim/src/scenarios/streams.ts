@@ -9,7 +9,11 @@ import type { Sweep } from './sweep.ts';
 import { someLeader, someNode } from './victims.ts';
 
 const ROUNDS = 2;
-const GUARANTEES = ['exactly-once', 'at-least-once'] as const;
+const KINDS = [
+  { name: 'streams-exactly-once', guarantee: 'exactly-once', groupProtocol: 'auto' },
+  { name: 'streams-at-least-once', guarantee: 'at-least-once', groupProtocol: 'auto' },
+  { name: 'streams-classic', guarantee: 'exactly-once', groupProtocol: 'classic' },
+] as const;
 
 const victims: readonly Victim[] = [
   someNode,
@@ -19,12 +23,12 @@ const victims: readonly Victim[] = [
   (simulation) => someLeader(simulation, '__transaction_state', 1),
 ];
 
-const withOneBroker = GUARANTEES.map(
-  (guarantee): Scenario<Counting> => ({
-    name: `streams-${guarantee}`,
+const withOneBroker = KINDS.map(
+  ({ name, ...kind }): Scenario<Counting> => ({
+    name,
     nodes: 1,
     properties: ONE_BROKER,
-    workload: (simulation, admin) => new Counting(simulation, admin, { members: 3, guarantee, isVaried: true }),
+    workload: (simulation, admin) => new Counting(simulation, admin, { members: 3, ...kind, isVaried: true }),
     disrupt: (stage) => disturbService(stage),
   }),
 );
@@ -33,16 +37,21 @@ const withThreeBrokers: Scenario<Counting> = {
   name: 'streams-failover',
   properties: SERVICE_BROKERS,
   workload: (simulation, admin) =>
-    new Counting(simulation, admin, { members: 2, guarantee: 'exactly-once', isVaried: true }),
+    new Counting(simulation, admin, {
+      members: 2,
+      guarantee: 'exactly-once',
+      groupProtocol: simulation.seed % 2 === 0 ? 'classic' : 'auto',
+      isVaried: true,
+    }),
   disrupt: (stage) => disturbService(stage, () => causeFaults(stage.simulation, victims, 1), ROUNDS),
 };
 
 export const streamsScenarios = [...withOneBroker, withThreeBrokers];
 
-export const streamsSweeps = GUARANTEES.map(
-  (guarantee): Sweep => ({
-    name: `streams-${guarantee}`,
-    workload: (simulation, admin) => new Counting(simulation, admin, { members: 2, guarantee, isVaried: false }),
+export const streamsSweeps = KINDS.map(
+  ({ name, ...kind }): Sweep => ({
+    name,
+    workload: (simulation, admin) => new Counting(simulation, admin, { members: 2, ...kind, isVaried: false }),
     hasOtherSystems: false,
   }),
 );

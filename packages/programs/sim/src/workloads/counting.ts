@@ -13,31 +13,42 @@ import { WordWriter } from '../clients/word-writer.ts';
 import type { Simulation } from '../cluster/simulation.ts';
 import { Fleet, type Service } from '../services/fleet.ts';
 import type { SimProcess } from '../world/sim-process.ts';
-import { checkCopies, HEARTBEAT_MS, readCommitted, type ServiceWorkload, untilRight } from './service-workload.ts';
+import {
+  checkCopies,
+  HEARTBEAT_MS,
+  readCommitted,
+  SESSION_MS,
+  type ServiceWorkload,
+  untilRight,
+} from './service-workload.ts';
 import { FIRST_CLIENT, RECOVERY_MS } from './workload.ts';
 
 export interface CountingOptions {
   readonly members: number;
   readonly guarantee: NonNullable<StreamsOptions['guarantee']>;
+  readonly groupProtocol: 'auto' | 'classic';
   /**
    * If true, the settings for caches and standby replicas are chosen at random, and members sometimes lose their disks.
+   * Members of a classic group then also start with either of two topologies.
    */
   readonly isVaried: boolean;
 }
 
 interface Member extends Service {
   readonly streams: Streams;
+  readonly isExtended: boolean;
 }
 
 export const WORDS_TOPIC = 'words';
 const PARTITIONS = 2;
-const TASKS = 2 * PARTITIONS;
 const APPLICATION = 'counting';
 
 const textTopic = (name: string) => topic(name, { key: text, value: text });
 
-function counting() {
+/** `isExtended` adds a first subtopology, so that the same task IDs mean other tasks. */
+function counting(isExtended = false) {
   const app = new Topology();
+  if (isExtended) app.table(textTopic('copies'), { name: 'extra' });
   const words = app.stream(textTopic(WORDS_TOPIC));
   words.mapValues((word, key) => `${key} ${word}`).to(textTopic('copies'));
   const counts = words.groupBy((word) => word, { name: 'by-word', key: text }).count({ name: 'totals' });
@@ -58,7 +69,7 @@ export class Counting implements ServiceWorkload {
   readonly #writer: WordWriter;
   readonly #disks = new Map<number, MemoryEngine>();
 
-  constructor(simulation: Simulation, admin: Admin, { members, guarantee, isVaried }: CountingOptions) {
+  constructor(simulation: Simulation, admin: Admin, { members, guarantee, groupProtocol, isVaried }: CountingOptions) {
     const choose = (): boolean => isVaried && simulation.random.int(2) === 0;
     this.#simulation = simulation;
     this.#admin = admin;
@@ -76,6 +87,14 @@ export class Counting implements ServiceWorkload {
       recordCacheBytes: choose() ? 10_000 : 0,
       stateCacheBytes: choose() ? 1000 : 1_000_000,
       consumer: { fetchMaxWaitMs: 500 },
+      groupProtocol,
+      ...(groupProtocol === 'classic' && {
+        sessionTimeoutMs: SESSION_MS,
+        heartbeatIntervalMs: HEARTBEAT_MS,
+        standbyReplicas: this.#standbys,
+        acceptableRecoveryLag: choose() ? 10_000 : 3,
+        leaveGroup: choose() ? 'never' : 'auto',
+      }),
     };
 
     this.#writer = new WordWriter(simulation, FIRST_CLIENT + 1, WORDS_TOPIC);
@@ -198,9 +217,10 @@ export class Counting implements ServiceWorkload {
     const disk = this.#disks.get(id) ?? new MemoryEngine(random);
     this.#disks.set(id, disk);
     const kafka = new Kafka({ ...CLIENT_TIMES, bootstrapServers: addressesOf(nodes), clock, random, dialer, logger });
-    const streams = await startWithEngine(kafka, counting().app, this.#options, disk);
+    const isExtended = this.#isVaried && this.#options.groupProtocol === 'classic' && random.int(3) === 0;
+    const streams = await startWithEngine(kafka, counting(isExtended).app, this.#options, disk);
     const failed = streams.closed.then(() => new Promise<never>(() => {}));
-    return { streams, failed, close: () => streams.close({ timeoutMs: 50_000 }) };
+    return { streams, isExtended, failed, close: () => streams.close({ timeoutMs: 50_000 }) };
   }
 
   #total(metric: string): number {
@@ -215,10 +235,14 @@ export class Counting implements ServiceWorkload {
 
   #mismatch(): string | undefined {
     if (!this.fleet.isCalm) return 'a member does not start';
-    const tasks = this.fleet.services.map(({ streams }) => streams.tasks().filter(({ role }) => role === 'active'));
+    const activeOf = ({ streams }: Member) => streams.tasks().filter(({ role }) => role === 'active');
+    const isExtended = this.fleet.services.find((member) => activeOf(member).length > 0)?.isExtended;
+    const taskCount = (isExtended ? 3 : 2) * PARTITIONS;
+    const tasks = this.fleet.services.filter((member) => member.isExtended === isExtended).map(activeOf);
+    if (2 * tasks.length < this.fleet.services.length) return 'the topology of most members does not run';
     const running = tasks.flat().filter(({ phase }) => phase === 'running');
-    const isEven = tasks.every(({ length }) => length > 0) && tasks.flat().length === TASKS;
-    return isEven && new Set(running.map(({ task }) => task)).size === TASKS
+    const isEven = tasks.every(({ length }) => length > 0) && tasks.flat().length === taskCount;
+    return isEven && new Set(running.map(({ task }) => task)).size === taskCount
       ? undefined
       : `the tasks are ${JSON.stringify(tasks)}`;
   }

@@ -156,12 +156,17 @@ export class ClassicMembership {
 
   /** Returns the call that ends the membership, or undefined if none is needed. */
   leave(reason: string): MemberCall | undefined {
-    const { groupId, groupInstanceId } = this.#settings;
     // A static member sends no LeaveGroup request, so that it keeps its assignment until the session times out.
-    if (this.memberId === '' || groupInstanceId !== undefined) return undefined;
+    return this.memberId === '' || this.#settings.groupInstanceId !== undefined ? undefined : this.remove(reason);
+  }
+
+  /** Returns the call that removes this member from the group, even if it is static. */
+  remove(reason: string): MemberCall {
+    const { groupId, groupInstanceId = null } = this.#settings;
+    const member = newMemberIdentity({ memberId: this.memberId, groupInstanceId, reason });
     const call: Call<LeaveGroupRequest, LeaveGroupResponse> = {
       api: leaveGroupApi,
-      request: newLeaveGroupRequest({ groupId, members: [newMemberIdentity({ memberId: this.memberId, reason })] }),
+      request: newLeaveGroupRequest({ groupId, members: [member] }),
       onResponse: () => {},
       onFailure: () => {},
     };

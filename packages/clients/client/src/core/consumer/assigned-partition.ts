@@ -89,6 +89,8 @@ export class AssignedPartition {
   replica: { readonly nodeId: number; readonly untilMs: number } | undefined;
   /** The ID of the topic that the position belongs to. After a seek, it is undefined until the first response. */
   topicId: Uuid | undefined;
+  /** How many responses have lacked offsets that compaction had removed. */
+  gaps = 0;
   failures = 0;
   retryAtMs = 0;
   /** When the partition became too full of unread records to fetch more. Undefined while it has room. */
@@ -212,6 +214,7 @@ export class AssignedPartition {
   /** Appends the records of a response that was requested from `fetchPosition`. */
   add(records: FetchedRecords): void {
     this.#fetched.push(records);
+    if (records.hasGap) this.gaps++;
   }
 
   /**

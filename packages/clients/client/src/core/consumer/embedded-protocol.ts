@@ -29,6 +29,7 @@ interface TopicPartitions {
 export function encodeSubscription(
   { topics, owned, generation }: Pick<MemberSubscription, 'topics' | 'owned' | 'generation'>,
   rackId: string | null,
+  userData: Uint8Array | null = null,
 ): Uint8Array {
   const writer = new Writer();
   writer.int16(VERSION);
@@ -37,33 +38,49 @@ export function encodeSubscription(
     ownedPartitions: grouped(owned),
     generationId: generation,
     rackId,
+    userData,
   });
   encodeConsumerProtocolSubscription(writer, subscription, VERSION);
   return writer.toBytes();
 }
 
-export function decodeSubscription(bytes: Uint8Array): Pick<MemberSubscription, 'topics' | 'owned' | 'generation'> {
+export function decodeSubscription(
+  bytes: Uint8Array,
+): Pick<MemberSubscription, 'topics' | 'owned' | 'generation'> & { readonly userData: Uint8Array | null } {
   const reader = readerOf(bytes);
   const version = Math.min(reader.int16(), VERSION);
   // Some clients announce version 1 of the subscription, but leave out the owned partitions that version 1 adds.
   const endsEarly = version === 1 && isVersion0(bytes);
-  const { topics, ownedPartitions, generationId } = decodeConsumerProtocolSubscription(reader, endsEarly ? 0 : version);
-  return { topics, owned: ownedPartitions.flatMap(partitionsOf), generation: generationId };
+  const { topics, ownedPartitions, generationId, userData } = decodeConsumerProtocolSubscription(
+    reader,
+    endsEarly ? 0 : version,
+  );
+  return { topics, owned: ownedPartitions.flatMap(partitionsOf), generation: generationId, userData };
 }
 
-export function encodeAssignment(partitions: readonly TopicPartition[]): Uint8Array {
+export function encodeAssignment(
+  partitions: readonly TopicPartition[],
+  userData: Uint8Array | null = null,
+): Uint8Array {
   const writer = new Writer();
   writer.int16(VERSION);
-  const assignment = newConsumerProtocolAssignment({ assignedPartitions: grouped(partitions) });
+  const assignment = newConsumerProtocolAssignment({ assignedPartitions: grouped(partitions), userData });
   encodeConsumerProtocolAssignment(writer, assignment, VERSION);
   return writer.toBytes();
 }
 
 export function decodeAssignment(bytes: Uint8Array): TopicPartition[] {
-  if (bytes.length === 0) return [];
+  return bytes.length === 0 ? [] : readAssignment(bytes).assignedPartitions.flatMap(partitionsOf);
+}
+
+/** Returns the bytes that the leader's assignor has added to an assignment. */
+export function decodeAssignmentData(bytes: Uint8Array): Uint8Array | null {
+  return readAssignment(bytes).userData;
+}
+
+function readAssignment(bytes: Uint8Array): ReturnType<typeof decodeConsumerProtocolAssignment> {
   const reader = readerOf(bytes);
-  const { assignedPartitions } = decodeConsumerProtocolAssignment(reader, Math.min(reader.int16(), VERSION));
-  return assignedPartitions.flatMap(partitionsOf);
+  return decodeConsumerProtocolAssignment(reader, Math.min(reader.int16(), VERSION));
 }
 
 function readerOf(bytes: Uint8Array, start = 0): Reader {

@@ -40,6 +40,8 @@ export class FetchedRecords {
   readonly sizeInBytes: number;
   /** The position after the last complete batch. */
   readonly end: Position;
+  /** Whether compaction has removed records from this part of the log. */
+  hasGap = false;
   readonly #source: RecordSource;
   readonly #bytes: Uint8Array;
   readonly #checksCrcs: boolean;
@@ -193,6 +195,7 @@ export class FetchedRecords {
       const size = wholeBatchSize(bytes, this.#endAt);
       if (size < 0) return end;
       const batch = batchAt(bytes, this.#endAt);
+      this.hasGap ||= batch.nextOffset - batch.recordCount > Math.min(end.offset, batch.baseOffset);
       end = { offset: Math.max(end.offset, batch.nextOffset), epoch: batch.partitionLeaderEpoch };
       this.#endAt += size;
     }

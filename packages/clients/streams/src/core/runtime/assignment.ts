@@ -8,6 +8,8 @@ export interface AssignedTask extends TaskId {
   readonly role: TaskRole;
 }
 
+export const NO_ASSIGNMENT: readonly AssignedTask[] = [];
+
 interface TaskIds {
   readonly subtopologyId: string;
   readonly partitions: number[];
@@ -24,6 +26,11 @@ export function taskName({ subtopology, partition }: TaskId): string {
   return `${subtopology}_${partition}`;
 }
 
+export function parseTaskName(name: string): TaskId {
+  const [subtopology, partition] = name.split('_');
+  return { subtopology: Number(subtopology), partition: Number(partition) };
+}
+
 export function keyOf(task: AssignedTask): string {
   return `${taskName(task)} ${task.role}`;
 }
@@ -36,17 +43,16 @@ export function fromTaskLists({ activeTasks, standbyTasks }: Omit<TaskLists, 'wa
   return [...listed(activeTasks, 'active'), ...listed(standbyTasks, 'standby')];
 }
 
-/** Groups tasks into the lists of a heartbeat request, and removes duplicates. */
+/** Groups tasks by their subtopology, and removes duplicates. */
+export function toTaskIds(tasks: readonly TaskId[]): TaskIds[] {
+  return [...Map.groupBy(tasks, ({ subtopology }) => String(subtopology))].map(([subtopologyId, those]) => ({
+    subtopologyId,
+    partitions: [...new Set(those.map(({ partition }) => partition))],
+  }));
+}
+
+/** Groups tasks into the lists of a heartbeat request. */
 export function toTaskLists(tasks: readonly AssignedTask[]): TaskLists {
-  const listed = (role: TaskRole): TaskIds[] => {
-    const groups = Map.groupBy(
-      tasks.filter((task) => task.role === role),
-      ({ subtopology }) => String(subtopology),
-    );
-    return [...groups].map(([subtopologyId, those]) => ({
-      subtopologyId,
-      partitions: [...new Set(those.map(({ partition }) => partition))],
-    }));
-  };
+  const listed = (role: TaskRole): TaskIds[] => toTaskIds(tasks.filter((task) => task.role === role));
   return { activeTasks: listed('active'), standbyTasks: listed('standby'), warmupTasks: [] };
 }

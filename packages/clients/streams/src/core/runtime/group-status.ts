@@ -1,9 +1,10 @@
 /**
- * Decides which statuses and errors in a heartbeat response are fatal for the application. Source:
+ * Decides which statuses and errors of the group are fatal for the application. Source:
  * org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status.
  */
 import { KafkaError } from '@skarab/base';
 import type { StreamsGroupHeartbeatResponseStatus } from '@skarab/protocol';
+import type { MemberPorts } from './group-member.ts';
 
 interface FatalStatus {
   readonly code: string;
@@ -32,7 +33,7 @@ const FATAL_STATUSES: readonly FatalStatus[] = [
  * Returns a fatal error if the status has lasted longer than its limit, and undefined otherwise. `forMs` is how long
  * the status has lasted.
  */
-export function statusError(
+function statusError(
   applicationId: string,
   { statusCode, statusDetail }: StreamsGroupHeartbeatResponseStatus,
   forMs: number,
@@ -43,16 +44,75 @@ export function statusError(
   return new KafkaError(fatalStatus.code, `cannot run ${applicationId}: ${detail} (${fatalStatus.advice})`);
 }
 
+const OTHER_KIND =
+  'a group of another kind has this name (stop its members, such as a Java application, or choose another applicationId)';
+
 const REASONS: Readonly<Record<string, string>> = {
-  UNSUPPORTED_VERSION: 'the brokers have no streams groups (use Kafka 4.2 or later with the feature streams.version=1)',
+  UNSUPPORTED_VERSION: 'the brokers have no streams groups (set groupProtocol to auto or classic)',
   GROUP_AUTHORIZATION_FAILED: 'the principal needs an ACL to read the group with this name',
   TOPIC_AUTHORIZATION_FAILED: 'the principal needs an ACL to describe all its topics, also the internal ones',
-  GROUP_ID_NOT_FOUND:
-    'a group of another kind has this name (stop its members, such as a Java application, or choose another applicationId)',
+  GROUP_ID_NOT_FOUND: OTHER_KIND,
+  INCONSISTENT_GROUP_PROTOCOL: OTHER_KIND,
+  INVALID_SESSION_TIMEOUT:
+    "sessionTimeoutMs must be between the brokers' group.min.session.timeout.ms and group.max.session.timeout.ms",
   TOPOLOGY_CHANGED: 'its running members have another topology (stop all of them, or choose another applicationId)',
 };
 
-/** Returns the fatal error for a heartbeat that the coordinator rejected, with advice for the known error codes. */
-export function heartbeatError(applicationId: string, cause: KafkaError): KafkaError {
-  return new KafkaError(cause.code, `cannot run ${applicationId}: ${REASONS[cause.code] ?? cause.message}`, { cause });
+/**
+ * How long to retry joining while incompatible members are using the group ID. A crashed member stays in its group
+ * until the session times out, which takes at most a minute by default.
+ */
+const MAX_GROUP_CONFLICT_MS = 70_000;
+
+/** Tracks why a member cannot get tasks, and since when. */
+export class GroupStatus {
+  /** The error that ends the application, if there is one. */
+  error: KafkaError | undefined;
+  readonly #applicationId: string;
+  readonly #ports: Pick<MemberPorts, 'onWaiting'>;
+  #statusSinceMs = new Map<number, number>();
+  #conflictSinceMs: number | undefined;
+
+  constructor(applicationId: string, ports: Pick<MemberPorts, 'onWaiting'>) {
+    this.#applicationId = applicationId;
+    this.#ports = ports;
+  }
+
+  get isWaiting(): boolean {
+    return this.#statusSinceMs.size > 0;
+  }
+
+  onStatus(status: readonly StreamsGroupHeartbeatResponseStatus[], nowMs: number): void {
+    const before = this.#statusSinceMs;
+    this.#statusSinceMs = new Map(status.map(({ statusCode }) => [statusCode, before.get(statusCode) ?? nowMs]));
+    for (const one of status) {
+      if (!before.has(one.statusCode)) this.#ports.onWaiting(one.statusDetail);
+      this.error ??= statusError(this.#applicationId, one, nowMs - this.#statusSinceMs.get(one.statusCode)!);
+    }
+  }
+
+  /** Call this when the coordinator has accepted the member. */
+  onAccepted(): void {
+    this.#conflictSinceMs = undefined;
+  }
+
+  /**
+   * Call this when the group ID is used by incompatible members, which may have crashed or be shutting down. It becomes
+   * fatal after `MAX_GROUP_CONFLICT_MS`.
+   */
+  onConflict(cause: KafkaError, nowMs: number): void {
+    const error = this.#explained(cause);
+    if (this.#conflictSinceMs === undefined) this.#ports.onWaiting(error.message);
+    this.#conflictSinceMs ??= nowMs;
+    if (nowMs - this.#conflictSinceMs > MAX_GROUP_CONFLICT_MS) this.error ??= error;
+  }
+
+  onFailure(error: KafkaError): void {
+    if (!error.retriable) this.error ??= this.#explained(error);
+  }
+
+  #explained(cause: KafkaError): KafkaError {
+    const text = `cannot run ${this.#applicationId}: ${REASONS[cause.code] ?? cause.message}`;
+    return new KafkaError(cause.code, text, { cause });
+  }
 }

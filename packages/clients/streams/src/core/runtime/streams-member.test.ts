@@ -28,12 +28,16 @@ function joined() {
     userEndpoint: null,
   };
   const backoff = new ExponentialBackoff({ initialMs: 1, maxMs: 1 }, seededRandom(1));
-  const member = new StreamsMember(description, { backoff, forgetCoordinator: () => {}, onWaiting: () => {} });
+  const member = new StreamsMember(
+    description,
+    { backoff, forgetCoordinator() {}, onWaiting() {}, onOtherProtocol() {} },
+    false,
+  );
   let nowMs = 0;
 
   const next = (): Call => {
     nowMs += 1000;
-    return member.step(nowMs) as Call;
+    return member.step(nowMs).calls[0]!;
   };
 
   const heartbeat = (fields: Partial<StreamsGroupHeartbeatResponse> = {}): StreamsGroupHeartbeatRequest => {
@@ -59,7 +63,7 @@ test('joins again only after the host has dropped the tasks of its old epoch', (
   const { member, next, heartbeat } = joined();
   member.onRunning(member.target);
   heartbeat({ errorCode: ErrorCode.FENCED_MEMBER_EPOCH });
-  assert.equal(next(), Number.POSITIVE_INFINITY);
+  assert.equal(next(), undefined);
   member.onRunning([]);
   const { memberEpoch, activeTasks } = heartbeat();
   assert.deepEqual([memberEpoch, activeTasks], [0, []]);
@@ -71,7 +75,10 @@ test('looks its assignment up after a response was lost, because the coordinator
   heartbeat({ memberEpoch: 2 });
   const lookup = next();
   assert.equal(lookup.api.name, 'StreamsGroupDescribe');
-  lookup.onResponse({ groups: [{ members: [{ memberId: 'me', memberEpoch: 2, assignment: tasks(0, 1) }] }] }, 4000);
+  lookup.onResponse(
+    { groups: [{ errorCode: 0, members: [{ memberId: 'me', memberEpoch: 2, assignment: tasks(0, 1) }] }] },
+    4000,
+  );
   assert.deepEqual(
     member.target.map(({ partition }) => partition),
     [0, 1],

@@ -2,17 +2,16 @@
  * A member of a streams group. The coordinator assigns the tasks. The member joins, receives its tasks and leaves
  * through heartbeats.
  *
- * This class does no I/O, and gets the time as an argument. The caller runs the tasks in `target`, and then calls
- * `onRunning`.
  * Source: KIP-1071.
  */
-import { type ExponentialBackoff, KafkaError } from '@skarab/base';
+import { KafkaError } from '@skarab/base';
 import type { MemberIdentity } from '@skarab/client/internal';
-import { type Call, isCoordinatorGone } from '@skarab/connections';
+import { type Call, isCoordinatorGone, type MemberCall } from '@skarab/connections';
 import {
   ApiError,
   type EndpointToPartitions,
   ErrorCode,
+  isRetriable,
   joinGroupApi,
   newJoinGroupRequest,
   newStreamsGroupHeartbeatRequest,
@@ -22,29 +21,13 @@ import {
   streamsGroupDescribeApi,
   streamsGroupHeartbeatApi,
 } from '@skarab/protocol';
-import { type AssignedTask, fromTaskLists, keyOf, toTaskLists } from './assignment.ts';
-import { heartbeatError, statusError } from './group-status.ts';
-
-/** The fields that a member sends in its first heartbeat, when it joins the group. */
-export type MemberDescription = Pick<
-  StreamsGroupHeartbeatRequest,
-  'groupId' | 'memberId' | 'processId' | 'rackId' | 'rebalanceTimeoutMs' | 'topology' | 'userEndpoint'
->;
-
-export interface MemberPorts {
-  readonly backoff: ExponentialBackoff;
-  forgetCoordinator(): void;
-  /** Called once for each new reason why the member cannot get tasks yet. */
-  onWaiting(reason: string): void;
-}
+import { type AssignedTask, fromTaskLists, keyOf, NO_ASSIGNMENT, toTaskLists } from './assignment.ts';
+import { ClosedMembers, closedTags, type DescribedGroupMember, isClosed } from './closed-members.ts';
+import { type GroupMember, type GroupStep, type MemberDescription, type MemberPorts, NO_STEP } from './group-member.ts';
+import { GroupStatus } from './group-status.ts';
 
 const FIRST_PAUSE_MS = 100;
 const MAX_WAITING_PAUSE_MS = 500;
-/**
- * How long to retry joining while incompatible members are using the group ID. A crashed member stays in its group
- * until the session times out, which takes at most a minute by default.
- */
-const MAX_GROUP_CONFLICT_MS = 70_000;
 /**
  * After a failed heartbeat, the member fetches its assignment, and fetches it again after this delay. The second check
  * is needed because the failed heartbeat may still reach the coordinator late.
@@ -52,23 +35,27 @@ const MAX_GROUP_CONFLICT_MS = 70_000;
 const SECOND_CHECK_MS = 30_000;
 /** The lowest session timeout that brokers accept by default. */
 const CLASSIC_SESSION_MS = 6000;
-const NO_TASKS: readonly AssignedTask[] = [];
+/**
+ * How long after a change of the group the member looks for closed members. Members that are stopped together thus have
+ * time to close before they remove each other.
+ */
+const CLOSED_CHECK_MS = 1000;
+/** The errors with which a streams group rejects a member that has another topology. */
+const TOPOLOGY_ERRORS: readonly ErrorCode[] = [ErrorCode.INVALID_REQUEST, ErrorCode.STREAMS_INVALID_TOPOLOGY_EPOCH];
 
-export class StreamsMember {
-  /**
-   * The tasks that the caller should run. The array is replaced on each change, so the caller can compare it by
-   * identity.
-   */
-  target: readonly AssignedTask[] = NO_TASKS;
-  /** Whether the group has removed this member. Its tasks must end without a commit. */
+export class StreamsMember implements GroupMember {
+  readonly protocol = 'streams';
+  target: readonly AssignedTask[] = NO_ASSIGNMENT;
   isLost = false;
-  /** Whether the coordinator has accepted the topology and found all its topics. */
   hasJoined = false;
   endpoints: readonly EndpointToPartitions[] = [];
-  error: KafkaError | undefined;
+  readonly #status: GroupStatus;
+  /** Undefined if the topology has no state, because members then simply leave. */
+  readonly #closed: ClosedMembers | undefined;
+  #closedCheckAtMs = Number.POSITIVE_INFINITY;
   readonly #description: MemberDescription;
   readonly #ports: MemberPorts;
-  #running = NO_TASKS;
+  #running = NO_ASSIGNMENT;
   #epoch = 0;
   #endpointEpoch = -1;
   #isBusy = false;
@@ -86,32 +73,34 @@ export class StreamsMember {
   #checksAtMs: number[] = [];
   /** Requests to send before the next heartbeat. */
   #priorityCalls: Call[] = [];
-  #conflictSinceMs: number | undefined;
-  #statusSinceMs = new Map<number, number>();
 
-  constructor(description: MemberDescription, ports: MemberPorts) {
+  constructor(description: MemberDescription, ports: MemberPorts, isStateful: boolean) {
     this.#description = description;
     this.#ports = ports;
+    this.#status = new GroupStatus(description.groupId, ports);
+    this.#closed = isStateful ? new ClosedMembers(description.memberId) : undefined;
+    if (isStateful) this.#closedCheckAtMs = 0;
+  }
+
+  get error(): KafkaError | undefined {
+    return this.#status.error;
   }
 
   get identity(): MemberIdentity {
     return { memberId: this.#description.memberId, epoch: this.#epoch, instanceId: null };
   }
 
-  /** Returns the next request for the coordinator, or the time at which to call `step` again. */
-  step(nowMs: number): Call | number {
+  step(nowMs: number): GroupStep {
     // A member that was removed joins again only after it has dropped its tasks, so that none of their work is
     // committed in the new epoch.
-    if (this.#isBusy || this.isLost || this.error !== undefined) return Number.POSITIVE_INFINITY;
-    if (nowMs < this.#heartbeatAtMs && this.#priorityCalls.length === 0) return this.#heartbeatAtMs;
+    if (this.#isBusy || this.isLost || this.error !== undefined) return NO_STEP;
+    if (nowMs >= this.#closedCheckAtMs) this.#priorityCalls.push(this.#removeClosedMembers());
+    if (nowMs < this.#heartbeatAtMs && this.#priorityCalls.length === 0)
+      return { calls: [], wakeAtMs: Math.min(this.#heartbeatAtMs, this.#closedCheckAtMs) };
     this.#isBusy = true;
-    return this.#priorityCalls.shift() ?? this.#heartbeat();
+    return { ...NO_STEP, calls: [{ to: 'coordinator', ...(this.#priorityCalls.shift() ?? this.#heartbeat()) }] };
   }
 
-  /**
-   * Reports that exactly these tasks are now running. Call this only after the work of all revoked tasks has been
-   * committed.
-   */
   onRunning(tasks: readonly AssignedTask[]): void {
     const kept = new Set(tasks.map(keyOf));
     if (this.isLost || this.#running.some((task) => !kept.has(keyOf(task)))) this.#heartbeatAtMs = 0;
@@ -119,9 +108,30 @@ export class StreamsMember {
     if (tasks.length === 0) this.isLost = false;
   }
 
-  /** Returns the request that leaves the group. */
-  leave(): Call {
-    const { groupId, memberId } = this.#description;
+  /** A member that may return stays in the group as a closed member, unless it is alone; see closed-members.ts. */
+  *leave(mayReturn: boolean): Generator<MemberCall> {
+    let hasOthers = false;
+    let isTagged = false;
+    if (mayReturn && this.#epoch > 0) {
+      const describe = this.#describe((members = []) => {
+        hasOthers = members.length > 1;
+      });
+      yield { to: 'coordinator', ...describe };
+    }
+
+    if (hasOthers) {
+      const { api, request } = this.#heartbeat();
+      const onResponse = ({ errorCode }: StreamsGroupHeartbeatResponse): void => {
+        isTagged = errorCode === ErrorCode.NONE;
+      };
+      const tagged = { ...request, clientTags: closedTags(this.#epoch) };
+      yield { to: 'coordinator', ...this.#callWithoutResult(api, tagged), onResponse };
+    }
+    if (!isTagged) yield { to: 'coordinator', ...this.#remove(this.#description.memberId) };
+  }
+
+  #remove(memberId: string): Call {
+    const { groupId } = this.#description;
     const request = newStreamsGroupHeartbeatRequest({ groupId, memberId, memberEpoch: -1 });
     return this.#callWithoutResult(streamsGroupHeartbeatApi, request);
   }
@@ -152,17 +162,20 @@ export class StreamsMember {
     const isRemoved = errorCode === ErrorCode.FENCED_MEMBER_EPOCH || errorCode === ErrorCode.UNKNOWN_MEMBER_ID;
     if (errorCode === ErrorCode.NONE) this.#onAccepted(response, nowMs);
     else if (isRemoved || (errorCode === ErrorCode.GROUP_ID_NOT_FOUND && !isJoining)) this.#onRemoved();
-    else if (errorCode === ErrorCode.GROUP_ID_NOT_FOUND)
+    else if (errorCode === ErrorCode.GROUP_ID_NOT_FOUND) {
       this.#onGroupConflict(new ApiError(errorCode, errorMessage), nowMs);
-    else if (isJoining && errorMessage?.startsWith('Topology updates') === true) this.#replaceTopology(nowMs);
+      this.#ports.onOtherProtocol();
+    } else if (isJoining && TOPOLOGY_ERRORS.includes(errorCode))
+      this.#priorityCalls = [this.#replaceTopology(new ApiError(errorCode, errorMessage))];
     else this.#onFailure(new ApiError(errorCode, errorMessage), nowMs);
   }
 
   #onAccepted(response: StreamsGroupHeartbeatResponse, nowMs: number): void {
     const { memberEpoch, activeTasks, standbyTasks, status, partitionsByUserEndpoint } = response;
     if (memberEpoch !== this.#epoch) this.#pauseMs = FIRST_PAUSE_MS;
+    if (memberEpoch !== this.#epoch && this.#closed !== undefined) this.#closedCheckAtMs = nowMs + CLOSED_CHECK_MS;
     this.#failures = 0;
-    this.#conflictSinceMs = undefined;
+    this.#status.onAccepted();
     this.#epoch = memberEpoch;
     this.#endpointEpoch = response.endpointInformationEpoch;
     this.endpoints = partitionsByUserEndpoint ?? this.endpoints;
@@ -170,8 +183,9 @@ export class StreamsMember {
     if (isCheckDue) this.#checksAtMs.shift();
     if (activeTasks !== null && standbyTasks !== null) this.#assign(fromTaskLists({ activeTasks, standbyTasks }));
     else if (isCheckDue) this.#priorityCalls.push(this.#lookUpAssignment());
-    if (status !== null) this.#onStatus(status, nowMs);
-    const maxMs = this.#statusSinceMs.size > 0 ? MAX_WAITING_PAUSE_MS : Number.POSITIVE_INFINITY;
+    if (status !== null) this.#status.onStatus(status, nowMs);
+    this.hasJoined ||= status?.length === 0;
+    const maxMs = this.#status.isWaiting ? MAX_WAITING_PAUSE_MS : Number.POSITIVE_INFINITY;
     this.#pauseMs = Math.min(this.#pauseMs, response.heartbeatIntervalMs, maxMs);
     this.#heartbeatAtMs = nowMs + this.#pauseMs;
     this.#pauseMs *= 2;
@@ -182,22 +196,12 @@ export class StreamsMember {
     this.#pauseMs = FIRST_PAUSE_MS;
   }
 
-  #onStatus(status: NonNullable<StreamsGroupHeartbeatResponse['status']>, nowMs: number): void {
-    const before = this.#statusSinceMs;
-    this.#statusSinceMs = new Map(status.map(({ statusCode }) => [statusCode, before.get(statusCode) ?? nowMs]));
-    this.hasJoined ||= status.length === 0;
-    for (const one of status) {
-      if (!before.has(one.statusCode)) this.#ports.onWaiting(one.statusDetail);
-      this.error ??= statusError(this.#description.groupId, one, nowMs - this.#statusSinceMs.get(one.statusCode)!);
-    }
-  }
-
   #onFailure(error: KafkaError, nowMs: number): void {
     this.#isBusy = false;
     this.#heartbeatAtMs = nowMs + this.#ports.backoff.delayMs(this.#failures++);
     this.#checksAtMs = [nowMs, nowMs + SECOND_CHECK_MS];
     this.#endpointEpoch = -1;
-    if (!error.retriable) this.error = heartbeatError(this.#description.groupId, error);
+    this.#status.onFailure(error);
   }
 
   #onRemoved(): void {
@@ -207,16 +211,24 @@ export class StreamsMember {
     this.isLost = true;
   }
 
-  /**
-   * Retries the join while the group ID is used by incompatible members, which may have crashed or be shutting down.
-   * Fails after `MAX_GROUP_CONFLICT_MS`.
-   */
   #onGroupConflict(cause: KafkaError, nowMs: number): void {
-    const error = heartbeatError(this.#description.groupId, cause);
-    if (this.#conflictSinceMs === undefined) this.#ports.onWaiting(error.message);
-    this.#conflictSinceMs ??= nowMs;
     this.#heartbeatAtMs = nowMs + this.#ports.backoff.delayMs(this.#failures++);
-    if (nowMs - this.#conflictSinceMs > MAX_GROUP_CONFLICT_MS) this.error = error;
+    this.#status.onConflict(cause, nowMs);
+  }
+
+  #removeClosedMembers(): Call {
+    this.#closedCheckAtMs = Number.POSITIVE_INFINITY;
+    return this.#describe((members) => {
+      const { removed, awaitedCount } = this.#closed!.sort(members ?? []);
+      if (awaitedCount > 0 && !this.hasJoined)
+        this.#ports.onWaiting(
+          `${awaitedCount} closed members keep their tasks until they return, or their sessions end`,
+        );
+      if (removed.length === 0) return;
+      this.#priorityCalls.push(...removed.map((memberId) => this.#remove(memberId)));
+      this.#heartbeatAtMs = 0;
+      this.#pauseMs = FIRST_PAUSE_MS;
+    });
   }
 
   /**
@@ -228,9 +240,9 @@ export class StreamsMember {
    * 1. A JoinGroup request converts the empty group to a classic group with the same offsets.
    * 2. The next heartbeat converts the classic group to a new streams group.
    *
-   * Brokers reject the JoinGroup request while the group has members.
+   * `rejection` is fatal if there is no streams group, because its topology cannot be the cause then.
    */
-  #replaceTopology(nowMs: number): void {
+  #replaceTopology(rejection: KafkaError): Call {
     const request = newJoinGroupRequest({
       groupId: this.#description.groupId,
       sessionTimeoutMs: CLASSIC_SESSION_MS,
@@ -238,28 +250,47 @@ export class StreamsMember {
       protocolType: 'consumer',
       protocols: [{ name: 'stream', metadata: new Uint8Array(0) }],
     });
-    // Leave first: if the previous process with this state directory crashed, its member ID (which is also ours) is
-    // still in the group.
-    this.#priorityCalls = [this.leave(), this.#callWithoutResult(joinGroupApi, request)];
-    if (this.#failures === 0) this.#heartbeatAtMs = nowMs + this.#ports.backoff.delayMs(this.#failures++);
-    else this.#onGroupConflict(new KafkaError('TOPOLOGY_CHANGED', 'the group has another topology'), nowMs);
+
+    return this.#describe((members, nowMs) => {
+      if (members === undefined) return this.#onFailure(rejection, nowMs);
+      // If the previous process with this state directory crashed, its member ID (which is also ours) is still there.
+      const gone = members.filter((member) => member.memberId === this.#description.memberId || isClosed(member));
+      this.#priorityCalls = gone.map(({ memberId }) => this.#remove(memberId));
+      if (gone.length < members.length)
+        return this.#onGroupConflict(new KafkaError('TOPOLOGY_CHANGED', rejection.message), nowMs);
+      this.#priorityCalls.push(this.#callWithoutResult(joinGroupApi, request));
+      // The rejection repeats only if the conversion has failed, or if it has another cause.
+      if (this.#failures > 0) return this.#onGroupConflict(rejection, nowMs);
+      this.#heartbeatAtMs = nowMs + this.#ports.backoff.delayMs(this.#failures++);
+      this.#ports.onWaiting('replacing the topology of the streams group, which keeps its offsets');
+    });
   }
 
   #lookUpAssignment(): Call {
-    const { groupId, memberId } = this.#description;
-    const onResponse = ({ groups: [group] }: StreamsGroupDescribeResponse, nowMs: number): void => {
-      this.#isBusy = false;
-      const member = group?.members.find((one) => one.memberId === memberId);
+    return this.#describe((members, nowMs) => {
+      const member = members?.find(({ memberId }) => memberId === this.#description.memberId);
       if (member?.memberEpoch === this.#epoch) this.#assign(fromTaskLists(member.assignment));
       else this.#checksAtMs.unshift(nowMs);
+    });
+  }
+
+  /** Requests the members of the group. They are undefined if the coordinator has no such streams group. */
+  #describe(onMembers: (members: readonly DescribedGroupMember[] | undefined, nowMs: number) => void): Call {
+    const onFailure = (error: KafkaError, nowMs: number): void => {
+      this.#onFailure(error, nowMs);
+      if (this.#closed !== undefined) this.#closedCheckAtMs = this.#heartbeatAtMs;
     };
-    const request = { groupIds: [groupId], includeAuthorizedOperations: false };
-    return {
-      api: streamsGroupDescribeApi,
-      request,
-      onResponse,
-      onFailure: (error, nowMs) => this.#onFailure(error, nowMs),
+
+    const onResponse = ({ groups: [group] }: StreamsGroupDescribeResponse, nowMs: number): void => {
+      const errorCode = group?.errorCode ?? ErrorCode.GROUP_ID_NOT_FOUND;
+      this.#isBusy = false;
+      if (isCoordinatorGone(errorCode)) this.#ports.forgetCoordinator();
+      if (isRetriable(errorCode)) onFailure(new ApiError(errorCode), nowMs);
+      else onMembers(errorCode === ErrorCode.NONE ? group!.members : undefined, nowMs);
     };
+
+    const request = { groupIds: [this.#description.groupId], includeAuthorizedOperations: false };
+    return { api: streamsGroupDescribeApi, request, onResponse, onFailure };
   }
 
   #callWithoutResult(api: Call['api'], request: object): Call {

@@ -74,6 +74,12 @@ export class WindowStore extends StateStore implements TableStore {
     return this.windowOf(id, this.key.decodeKey(this.#keyBytesOf(id)));
   }
 
+  /** Returns the serialized record keys of the first `count` entries. */
+  firstKeys(count: number): ByteKey[] {
+    const [from, to] = this.#isByTime ? ['t', 'u'] : ['k', 'l'];
+    return this.bytes.range(from, to, false, count).map(([id]) => this.#keyBytesOf(id));
+  }
+
   windowOf<Key>(id: ByteKey, key: Key): Windowed<Key> {
     const time = this.timeOf(id);
     if (this.#window === undefined) return { key, start: timeAt(id, id.length - 8), end: time };

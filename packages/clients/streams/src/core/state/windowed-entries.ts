@@ -2,14 +2,17 @@
  * Answers window queries on a key-value store with windowed keys. As in Java, a table that is derived from a windowed
  * table is materialized in such a store.
  */
-import { bytesOf, keyAfterPrefix } from '../formats/fields.ts';
+import { bytesOf, bytesOfKey, keyAfterPrefix } from '../formats/fields.ts';
 import type { SerdeTraits, Windowed } from '../formats/serdes.ts';
 import type { Subtopology } from '../topology/plan.ts';
 import type { StorePlan } from '../topology/store-plan.ts';
+import type { ByteStore } from './byte-store.ts';
 import { Codec } from './codec.ts';
-import type { KeyValueStore } from './key-value-store.ts';
+import { KeyValueStore } from './key-value-store.ts';
+import { openStore } from './open-store.ts';
 import { scan } from './state-store.ts';
 import type { WindowEntry } from './store-types.ts';
+import { WindowStore } from './window-store.ts';
 
 const windowSizeOf = ({ layout, key }: StorePlan): number =>
   layout.kind === 'key-value' ? ((key as SerdeTraits).windowSize ?? 0) : 0;
@@ -58,4 +61,19 @@ export function serializePartitionKey(
   throw new TypeError(
     `${plan.name} is grouped by key and window, so the windows of a key are in different partitions: write it to a topic, and query a table of that`,
   );
+}
+
+/** Returns what `serializePartitionKey` does for the first `count` entries of a store. */
+export function samplePartitionKeys(
+  plan: StorePlan,
+  subtopology: Subtopology,
+  bytes: ByteStore,
+  count: number,
+): Uint8Array[] {
+  const store = openStore(plan, bytes);
+  const idsFrom = (from: string): string[] => bytes.range(from, undefined, false, count).map(([id]) => id);
+  if (store instanceof KeyValueStore)
+    return idsFrom('').map((id) => serializePartitionKey(plan, subtopology, store.keyOf(id), false));
+  if (store instanceof WindowStore) return store.firstKeys(count).map(bytesOfKey);
+  return plan.layout.kind === 'versioned' ? idsFrom('\0').map((id) => bytesOfKey(id.slice(4, -8))) : [];
 }

@@ -1,0 +1,98 @@
+/** Inputs that other clients have written: with other partitioners, other bytes for a key, or before the start. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { crc32 } from 'node:zlib';
+import { json, text } from '@skarab/client';
+import { NotOwnerError, type QueryOptions, Topology, topic } from '@skarab/streams';
+import { eventually } from '../../../../tests/harness/eventually.ts';
+import { PARTITIONERS } from '../src/host/key-placement.ts';
+import { sceneOf, textTopic } from './running-scene.ts';
+
+const KEYS = Array.from({ length: 100 }, (_, index) => String(index));
+const byNumber = (key: Uint8Array | string, count: number): number => Number(Buffer.from(key).toString()) % count;
+
+test('hashes with FNV-1a as Sarama does', () => {
+  // The hashes are 0xe40c292c, which is negative, and 0xbf9cf968.
+  const partitions = ['a', 'foobar'].map((key) => PARTITIONERS.fnv1a(Buffer.from(key), 1000));
+  assert.deepEqual(partitions, [(2 ** 32 - 0xe40c292c) % 1000, (2 ** 32 - 0xbf9cf968) % 1000]);
+});
+
+test('finds keys that another partitioner has placed, or says that it cannot', async (t) => {
+  const { broker, start } = await sceneOf(t, { rd: 4, own: 4 });
+  await broker.produce(
+    'rd',
+    KEYS.map((key) => ({ key, value: key, partition: crc32(key) % 4, timestamp: 5 })),
+  );
+  await broker.produce(
+    'own',
+    KEYS.map((key) => ({ key, value: key, partition: byNumber(key, 4) })),
+  );
+  const app = new Topology();
+  const input = app.stream(textTopic('rd'));
+  const rd = input.toTable({ name: 'rd' }).store;
+  const versions = app.versionedStore('versions', { key: text, value: text, history: '1h' });
+  input.processValues({ versions }, (value, { key, timestamp, versions }) => void versions.set(key, value, timestamp));
+  const windows = input.groupByKey().windowedBy({ size: 10 }).count({ name: 'windows' }).store;
+  const own = app.table(textTopic('own'), { name: 'own' }).store;
+
+  const first = await start(app, { applicationServer: 'one:1' });
+  await eventually(async () => {
+    for (const store of [rd, own])
+      assert.deepEqual(await Promise.all(KEYS.map((key) => first.streams.query(store).get(key))), KEYS);
+  });
+  assert.equal(await first.streams.query(own).get('absent'), undefined);
+
+  const members = { one: first, two: await start(app, { applicationServer: 'two:2' }) };
+  for (const member of Object.values(members)) await member.running(4);
+  type Ask = (streams: typeof first.streams, key: string) => Promise<unknown>;
+  const forwarded = (ask: Ask): Promise<unknown[]> =>
+    Promise.all(
+      KEYS.map((key) =>
+        ask(first.streams, key).catch((error: unknown) => {
+          if (!(error instanceof NotOwnerError)) throw error;
+          return ask(members[error.owner.active!.host as 'two'].streams, key);
+        }),
+      ),
+    );
+  const ofOwn = (options?: QueryOptions) => forwarded((streams, key) => streams.query(own, options).get(key));
+
+  await eventually(async () => assert.deepEqual(await forwarded((streams, key) => streams.query(rd).get(key)), KEYS));
+  assert.deepEqual(await forwarded(async (streams, key) => (await streams.query(versions).get(key))?.value), KEYS);
+  assert.deepEqual(
+    await forwarded(async (streams, key) => (await streams.query(windows).windows(key)).length),
+    KEYS.map(() => 1),
+  );
+  assert.equal((await first.streams.query(rd).ownerOf('absent')).partition, crc32('absent') % 4);
+  await assert.rejects(ofOwn(), { code: 'UNKNOWN_PARTITIONER' });
+  assert.deepEqual(await ofOwn({ partitioner: byNumber }), KEYS);
+});
+
+test('finds a JSON key with spaces in a global table, and after a restore from the source topic', async (t) => {
+  const { broker, admin, start } = await sceneOf(t, { in: 1, global: 1 });
+  const app = new Topology();
+  const keyed = (name: string) => topic(name, { key: json<{ id: number }>(), value: text });
+  const stores = [
+    app.table(keyed('in'), { name: 'rows', changelog: 'source' }).store,
+    app.globalTable(keyed('global')).store,
+  ];
+  for (const name of ['in', 'global']) await broker.produce(name, { key: '{ "id": 1 }', value: 'tea' });
+  await admin.alterGroupOffsets('app', [{ topic: 'in', partition: 0, offset: 1 }]);
+  const { streams } = await start(app, { engine: 'memory' });
+  for (const store of stores)
+    await eventually(async () => assert.equal(await streams.query(store).get({ id: 1 }), 'tea'));
+});
+
+test('starts a stream at its end with autoOffsetReset latest, but a table at its beginning', async (t) => {
+  const { broker, start, untilLatest } = await sceneOf(t, { orders: 1, prices: 1, out: 1 });
+  const app = new Topology();
+  const prices = app.table(textTopic('prices'), { name: 'prices' });
+  app
+    .stream(textTopic('orders'))
+    .leftJoin(prices, (order, price) => `${order} for ${price}`)
+    .to(textTopic('out'));
+  await broker.produce('prices', { key: 'tea', value: '1$' });
+  await broker.produce('orders', { key: 'rum', value: 'an old order' });
+  await (await start(app, { autoOffsetReset: 'latest' })).running(1);
+  await broker.produce('orders', { key: 'tea', value: 'a cup' });
+  await untilLatest('out', { tea: 'a cup for 1$' });
+});
