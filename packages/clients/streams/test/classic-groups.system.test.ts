@@ -134,12 +134,18 @@ test('rejects a member whose topics are wrong, without disturbing the group', as
   await first.running(2);
 });
 
-test('runs the tasks of partitions that are added to an input', async (t) => {
-  const { broker, admin, start, untilLatest } = await sceneOf(t, { in: 1, out: 1 });
+test('reads partitions that are added to an input, whether they need a new task or not', async (t) => {
+  const { broker, admin, start, untilLatest } = await sceneOf(t, { small: 1, large: 2, out: 1 });
   const app = new Topology();
-  app.stream(textTopic('in')).to(textTopic('out'));
-  await start(app, CLASSIC);
-  await admin.createPartitions({ topic: 'in', total: 2 });
-  await broker.produce('in', { key: 'a', value: 'new', partition: 1 });
-  await untilLatest('out', { a: 'new' });
+  app
+    .stream(textTopic('small'))
+    .merge(app.stream(textTopic('large')))
+    .to(textTopic('out'));
+  await (await start(app, CLASSIC)).running(2);
+  await admin.createPartitions({ topic: 'small', total: 3 });
+  await broker.produce(
+    'small',
+    [1, 2].map((partition) => ({ key: String(partition), value: 'new', partition })),
+  );
+  await untilLatest('out', { 1: 'new', 2: 'new' });
 });

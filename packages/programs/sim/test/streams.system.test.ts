@@ -8,6 +8,8 @@ const RUNS = [
   ['streams-exactly-once', 3],
   ['streams-exactly-once/freeze-worker/20', 1],
   ['streams-exactly-once/freeze-worker/35', 1],
+  ['streams-classic', 2],
+  ['streams-classic', 3],
 ] as const;
 
 for (const [name, seed] of RUNS)

@@ -31,6 +31,8 @@ import type { StoreState, TaskState } from './task-state.ts';
  * to that offset.
  */
 const SOURCE_CHECK_MS = 2000;
+/** How often a running task checks whether an input that lacks its partition has got it. */
+const PARTITION_CHECK_MS = 10_000;
 
 export class HostedTask {
   readonly id: AssignedTask;
@@ -151,7 +153,19 @@ export class HostedTask {
     const starts = await inputs.find(wanted, signal);
     signal.throwIfAborted();
     this.#start = { id: this.id, state, committed, inputs: starts };
+    for (const topic of all) if (!topics.includes(topic)) void this.#watchForPartition(topic, this.#restoring!.signal);
     wake();
+  }
+
+  /** Restarts the task when a topic gets its partition. The group does not, because the set of tasks stays the same. */
+  async #watchForPartition(topic: string, signal: AbortSignal): Promise<void> {
+    const { context, interrupt } = this.#dependencies;
+    const { partition } = this.id;
+    while (!signal.aborted) {
+      await sleep(context.clock, PARTITION_CHECK_MS, signal);
+      const count = signal.aborted ? 0 : await this.#partitionCountOf(topic).catch(() => 0);
+      if (partition < count && !signal.aborted) interrupt(new Error(`${nameOf({ topic, partition })} was added`));
+    }
   }
 
   async #follow(state: TaskState | undefined, signal: AbortSignal): Promise<void> {
