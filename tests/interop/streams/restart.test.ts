@@ -16,7 +16,9 @@ testOnBoth(
   'a streams group keeps its assignment if all members restart, but not if one closes',
   async (t, startBroker) => {
     const hour = { 'group.streams.max.session.timeout.ms': '3600000', 'group.streams.session.timeout.ms': '3600000' };
-    const kafka = new Kafka({ bootstrapServers: (await startBroker({ ...QUICK_GROUPS, ...hour })).bootstrapServers });
+    const broker = await startBroker({ ...QUICK_GROUPS, ...hour });
+    if (broker === undefined) return;
+    const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers });
     await using admin = kafka.admin();
     await using producer = kafka.producer();
     await admin.createTopics(['in', 'out'].map((name) => ({ name, partitions: 4 })));
