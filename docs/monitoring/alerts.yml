@@ -178,6 +178,14 @@ groups:
         annotations:
           summary: "No replica of the operator is working"
           runbook: docs/monitoring/README.md#kafkaoperatorwithoutleader
+      - alert: KafkaOperatorWatchFailing
+        expr: skarab_operator_failing_watches > 0
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The operator cannot watch the namespace {{ $labels.resource_namespace }}"
+          runbook: docs/monitoring/README.md#kafkaoperatorwatchfailing
       - alert: KafkaResourceNotReady
         expr: min by (kind, name, resource_namespace) (strimzi_resource_state) == 0
         for: 15m

@@ -76,6 +76,7 @@ const situations: Readonly<Record<string, Situation>> = {
     'skarab_operator_leader{instance="a"}': '1x10',
     'skarab_operator_leader{instance="b"}': '0x10',
   },
+  KafkaOperatorWatchFailing: { 'skarab_operator_failing_watches{resource_namespace="a"}': '3x90' },
   KafkaResourceNotReady: { 'strimzi_resource_state{name="a", reason="Pods"}': '0x90' },
   KafkaVolumeMarkedForDeletion: { 'skarab_operator_pvcs_marked_for_deletion{name="b"}': '0x89 1x1' },
   KafkaCertificateExpiring: { 'strimzi_certificate_expiration_timestamp_ms{type="cluster-ca"}': '1000000000x90' },

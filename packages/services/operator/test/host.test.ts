@@ -11,6 +11,7 @@ import { type TestContext, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { systemClock } from '@skarab/base';
 import { ManualClock } from '@skarab/base/testing';
+import { renderPrometheus } from '@skarab/telemetry';
 import { READY } from '../src/core/conditions.ts';
 import { supported } from '../src/core/field-support.ts';
 import { LEASE, NAMESPACE, POD, POD_SET } from '../src/core/kinds.ts';
@@ -29,7 +30,7 @@ function setUp(t: TestContext, watches: NonNullable<Controller['watches']> = [])
   const api = new MemoryApi(clock);
   const seen: string[] = [];
 
-  const start = async (name?: string): Promise<Operator> => {
+  const start = async (name?: string, namespaces = ['ns']): Promise<Operator> => {
     const reconcile = async ({ metadata, spec }: Resource<{ value: number }>) => {
       seen.push(`${name ?? metadata.name} ${spec?.value}`);
       return { conditions: [READY] };
@@ -39,7 +40,7 @@ function setUp(t: TestContext, watches: NonNullable<Controller['watches']> = [])
       api,
       clock,
       installation: INSTALLATION,
-      namespaces: ['ns'],
+      namespaces,
       controllers,
       name,
     });
@@ -101,6 +102,35 @@ test('a kind that is installed just after the start is served within seconds', a
   put(1);
   await run(3);
   assert.deepEqual(seen, ['a 1']);
+});
+
+test('a namespace that cannot be listed stops no other, shows in a metric, and is served once it can', async (t) => {
+  const { api, seen, start, run, put } = setUp(t, [{ kind: POD, names: () => [] }]);
+  const list = api.list.bind(api);
+  api.list = (kind, selection) =>
+    kind === POD && selection.namespace === 'lost'
+      ? Promise.reject(new ApiError(403, 'denied'))
+      : list(kind, selection);
+  put(1);
+  put(2, { namespace: 'lost' });
+  const { metrics } = await start('first', ['lost', 'ns']);
+  const valuesOf = (name: string) =>
+    [...[...renderPrometheus(metrics, () => 0)].join('').matchAll(new RegExp(`^${name}\\S* (\\d+)`, 'gm'))].map(
+      ([, value]) => Number(value),
+    );
+  await run(2);
+  assert.deepEqual([seen, valuesOf('skarab_operator_leader')], [['first 1'], [1]]);
+  assert.deepEqual(valuesOf('skarab_operator_failing_watches'), [1, 0]);
+
+  api.list = list;
+  await run(60);
+  assert.deepEqual(
+    [seen, valuesOf('skarab_operator_failing_watches')],
+    [
+      ['first 1', 'first 2'],
+      [0, 0],
+    ],
+  );
 });
 
 test('only the holder of the lease works, and it stops before the other begins', async (t) => {

@@ -62,6 +62,20 @@ test('deletion begins only after all nodes have the retention of the same change
   assert.match([...retentions].join(), /^[^,]*YEAR.$/);
 });
 
+test('deletion ends before a node has the retention of the same change, even if the rest of the change waits', async (t) => {
+  const retention = (variable: string) => ({ 'log.retention.ms': `$\{strimzienv:${variable}}` });
+  const world = await World.withCluster(t, { kafka: { config: { ...retention('YEAR'), 'log.roll.ms': 9 } } }, {}, CALM);
+  const { config, processes } = world.kafka;
+  world.applyKafka({
+    kafka: { config: { ...retention('HOUR'), 'log.roll.ms': null, 'log.cleanup.policy': 'compact' } },
+  });
+  await world.until(() => processes.values().some((one) => one.config.get('log.retention.ms')!.includes('HOUR')));
+  assert.equal(config['log.cleanup.policy'], 'compact');
+
+  world.applyKafka({ kafka: { config: { 'log.cleanup.policy': '$'.concat('{strimzienv:POLICY}') } } });
+  await world.untilState(/^NotReady .*cannot have a variable/);
+});
+
 test('a pod whose PVC is marked for deletion is neither restarted nor evicted, even if it is broken', async (t) => {
   const world = await World.withCluster(t, {}, {}, CALM);
   const pvc = world.find(PVC, 'data-c-a-1')!;
@@ -224,6 +238,16 @@ test('a roll becomes NotReady if a pod fails, or a step takes five minutes', asy
   await world.skip(301 / 86_400);
   await world.run(1);
   assert.match(world.state, /^NotReady Availability/);
+});
+
+test('a cluster is NotReady as soon as the pods of two of its three controllers are gone', async (t) => {
+  const world = await World.withCluster(t, {}, {}, CALM);
+  // The remaining broker still responds, with the leaders that it knew last.
+  const [observe, { kafka }] = [world.kafka.observe.bind(world.kafka), await world.kafka.observe()];
+  world.kafka.observe = async () => ({ ...(await observe()), kafka });
+  for (const pod of world.pods.slice(1)) world.kubelets.end(pod, true);
+  await world.run(0);
+  assert.match(world.state, /^NotReady Pods/);
 });
 
 test('the metrics show the state of each resource and the expiry of each certificate', async (t) => {

@@ -8,6 +8,7 @@ import { exportTopics } from '../src/commands/export.ts';
 import { readTopic } from '../src/controllers/topics.ts';
 import { KAFKA } from '../src/core/cluster/resources.ts';
 import { toConfigStrings } from '../src/core/config-values.ts';
+import { EVENT } from '../src/core/kinds.ts';
 import { TOPIC } from '../src/core/topic/resource.ts';
 import { becomes, INSTALLATION, Tenants } from './tenants.ts';
 
@@ -39,6 +40,17 @@ test('a topic follows its resource from creation to deletion, and a reconciliati
   assert.deepEqual(view.api.writes.slice(writes), []);
   await view.remove(TOPIC, 'life');
   await becomes(() => exists(view, 'life'), false);
+});
+
+test('a topic that was deleted in Kafka is created again, with a warning', async (t) => {
+  const view = await start(t);
+  view.put(TOPIC, 'lost', { partitions: 1, replicas: 1 });
+  await view.reaches(TOPIC, 'lost');
+  await view.admin.deleteTopics('lost');
+  await becomes(async () => {
+    await view.reconcile(TOPIC, 'lost');
+    return view.api.all(EVENT).map((event) => `${event['type']} ${event['reason']}`);
+  }, ['Warning TopicRecreated']);
 });
 
 test('fewer partitions, another name, more replicas or a bad configuration change nothing, and say what to do', async (t) => {

@@ -4,7 +4,7 @@ import { type Condition, type DataObject, defineKind, type Kind, type KubeObject
 interface ContainerState {
   readonly running?: object;
   readonly waiting?: { readonly reason?: string; readonly message?: string };
-  readonly terminated?: { readonly reason?: string; readonly message?: string };
+  readonly terminated?: { readonly exitCode?: number; readonly reason?: string; readonly message?: string };
 }
 
 export interface Pod extends KubeObject {

@@ -9,8 +9,9 @@ import { Informer, type InformerContext, type OnChange } from './informer.ts';
 import type { KubernetesApi } from './kubernetes-api.ts';
 
 export class CachedClient {
+  /** The watched namespaces, or one undefined for all of them. */
+  readonly namespaces: readonly (string | undefined)[];
   readonly #context: InformerContext;
-  readonly #namespaces: readonly (string | undefined)[];
   /**
    * The informers by kind, and then by namespace. The namespace is undefined for an informer that watches all of them.
    */
@@ -19,19 +20,23 @@ export class CachedClient {
   /** If `namespaces` is empty, it watches all namespaces. Once the context's signal is aborted, every write fails. */
   constructor(context: InformerContext, namespaces: readonly string[]) {
     this.#context = context;
-    this.#namespaces = namespaces.length === 0 ? [undefined] : namespaces;
+    this.namespaces = namespaces.length === 0 ? [undefined] : namespaces;
   }
 
-  /** Starts to watch the objects of a kind, or only those that have `label`. Resolves when the cache is filled. */
-  async watch(kind: Kind, label: string | undefined, onChange: OnChange): Promise<void> {
+  /** Starts to watch the objects of a kind, or only those that have `label`. */
+  watch(kind: Kind, label: string | undefined, onChange: OnChange): void {
     const informers = new Map(
-      this.#namespaces.map((namespace) => [
+      this.namespaces.map((namespace) => [
         namespace,
         new Informer(kind, { namespace, label }, this.#context, onChange),
       ]),
     );
     this.#informers.set(kind.kind, informers);
-    await Promise.all(informers.values().map(({ synced }) => synced));
+  }
+
+  /** Returns the informers of all watched kinds for one of `namespaces`. */
+  informersOf(namespace: string | undefined): Informer[] {
+    return Array.from(this.#informers.values(), (informers) => informers.get(namespace)!);
   }
 
   /** Returns an object of a watched kind from the cache. */

@@ -72,23 +72,34 @@ export class ControllerManager {
     );
   }
 
-  /** Starts the watches. Resolves when their caches are filled and the first reconciliations have begun. */
+  /**
+   * Starts the watches. A namespace is reconciled once all its caches are filled, so one that cannot be listed stops no
+   * other. Resolves when the first namespace has begun.
+   */
   async start(): Promise<void> {
+    const { objects, signal } = this.#context;
     const kinds = new Map<string, { kind: Kind; label?: string }>();
     const controllers = [...this.#queues.keys()];
     for (const kind of controllers.flatMap(({ owns = [] }) => owns))
       kinds.set(kind.kind, { kind, label: CLUSTER_LABEL });
     for (const { kind } of controllers.flatMap((one) => [one, ...(one.watches ?? [])]))
       if (!kinds.has(kind.kind)) kinds.set(kind.kind, { kind });
-    const changes: Parameters<OnChange>[] = [];
-    let onChange = (...change: Parameters<OnChange>): void => void changes.push(change);
-    const watched = kinds
-      .values()
-      .map(({ kind, label }) => this.#context.objects.watch(kind, label, (...change) => onChange(...change)));
-    await Promise.all([...watched, new Promise<void>((resolve) => void this.#lookForStrimzi(resolve))]);
-    onChange = (...change) => this.#changed(...change);
-    for (const change of changes.splice(0)) this.#changed(...change);
-    if (!this.#context.signal.aborted) for (const queue of this.#queues.values()) queue.open();
+
+    const synced = new Set<string | undefined>();
+    const onChange: OnChange = (before, after) => {
+      if (synced.has(undefined) || synced.has((after ?? before)!.metadata.namespace)) this.#changed(before, after);
+    };
+    for (const { kind, label } of kinds.values()) objects.watch(kind, label, onChange);
+    await new Promise<void>((resolve) => void this.#lookForStrimzi(resolve));
+
+    const begin = async (namespace: string | undefined): Promise<void> => {
+      const informers = objects.informersOf(namespace);
+      await Promise.all(informers.map((informer) => informer.synced));
+      synced.add(namespace);
+      for (const informer of informers) for (const object of informer.values()) this.#changed(undefined, object);
+    };
+    await Promise.race(objects.namespaces.map(begin));
+    if (!signal.aborted) for (const queue of this.#queues.values()) queue.open();
   }
 
   /** Returns the resources that this operator manages, in all its namespaces. */

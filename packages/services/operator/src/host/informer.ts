@@ -34,6 +34,8 @@ export class Informer {
   /** Resolves when the initial list has filled the cache, or the kind has turned out not to be installed. */
   readonly synced: Promise<void>;
   readonly kind: Kind;
+  /** Whether the latest request has failed, so that the cache may be empty or stale. */
+  isFailing = false;
   readonly #selection: Selection;
   readonly #context: InformerContext;
   readonly #onChange: OnChange;
@@ -89,9 +91,13 @@ export class Informer {
         onSynced();
         if (this.#version === undefined) backoff = MISSING_KIND;
         else await this.#watch(this.#version);
+        this.isFailing = false;
       } catch (error) {
         if (hasStatus(error, 410) || hasStatus(error, 404) || hasStatus(error, 504)) this.#version = undefined;
-        else if (!signal.aborted) logger.warn({ error: (error as Error).message }, `Cannot watch ${this.kind.plural}`);
+        else if (!signal.aborted) {
+          this.isFailing = true;
+          logger.warn({ ...this.#selection, error: (error as Error).message }, `Cannot watch ${this.kind.plural}`);
+        }
       }
       // A watch that ends early counts as a failure, even without an error. Otherwise, the loop would spin instead of
       // backing off.

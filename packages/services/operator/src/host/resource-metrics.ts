@@ -36,6 +36,12 @@ export function registerResourceMetrics(
     const pools = objects.all(POOL).filter((pool) => clusters.has(keyOf(pool, labelOf(pool, CLUSTER_LABEL))));
     return countsOf([...all, ...pools]);
   });
+  gauge('skarab_operator_failing_watches', 'The kinds that the operator cannot watch.', 'resource_namespace', () =>
+    objects.namespaces.map((namespace) => [
+      { resource_namespace: namespace ?? '*' },
+      objects.informersOf(namespace).filter(({ isFailing }) => isFailing).length,
+    ]),
+  );
   gauge(
     'strimzi_resources_paused',
     'The number of custom resources whose reconciliation is paused.',

@@ -12,7 +12,7 @@ import { secretData, secretText } from '../../src/core/secrets.ts';
 import type { Process } from './kafka-model.ts';
 import { PLAIN, type World } from './world.ts';
 
-const VARIABLE = '$'.concat('{strimzienv:MONTH}');
+const variableOf = (ms: number): string => `$\{strimzienv:MS_${ms}}`;
 const RETENTIONS: readonly object[] = [
   {},
   { 'log.retention.ms': 31_536_000_000 },
@@ -20,7 +20,9 @@ const RETENTIONS: readonly object[] = [
   { 'log.retention.hours': 1, 'log.cleanup.policy': 'compact' },
   { 'log.retention.minutes': 100_000, 'log.retention.hours': 2 },
   { 'log.retention.ms': -1, 'log.retention.hours': 3 },
-  { 'log.retention.ms': VARIABLE },
+  { 'log.retention.ms': variableOf(2_592_000_000) },
+  { 'log.retention.ms': variableOf(60_000), 'log.cleanup.policy': 'compact' },
+  { 'log.retention.ms': variableOf(86_400_000), 'log.roll.ms': 60_000 },
 ];
 const NO_RETENTION = Object.fromEntries(RETENTIONS.flatMap(Object.keys).map((name) => [name, null]));
 const REPAIRED: readonly Kind[] = [
@@ -38,12 +40,16 @@ const NODE = {
   'controller.quorum.voters': '0@a:1',
 };
 
-/** Returns the retention and the cleanup policy that the broker's own parser makes of a configuration. */
+/**
+ * Returns the cleanup policy that the broker's own parser makes of a configuration, and the retention if that has an
+ * effect under this policy.
+ */
 function deletionPolicyOf(config: object): string {
   const own = Object.entries(config).filter(([name]) => name in NO_RETENTION);
-  const values = own.map(([name, value]) => [name, value === VARIABLE ? '2592000000' : String(value)] as const);
+  const values = own.map(([name, value]) => [name, String(value).replace(/^\$.*_(\d+).$/, '$1')] as const);
   const parsed = BrokerConfig.fromProperties(new Map([...Object.entries(NODE), ...values]));
-  return `${parsed.logRetentionTimeMs} ${parsed.get('log.cleanup.policy')}`;
+  const policy = String(parsed.get('log.cleanup.policy'));
+  return policy.includes('delete') ? `${parsed.logRetentionTimeMs} ${policy}` : policy;
 }
 
 export class Intruder {
@@ -154,12 +160,7 @@ export class Intruder {
   }
 
   #changeRetention(): void {
-    // The value of a variable changes with each node's restart, so it cannot change together with the cleanup policy.
-    const isMixed = (next: object) =>
-      /compact.*MONTH|MONTH.*compact/.test(
-        [...this.#written, JSON.stringify(next)].join().replace('2592000000', 'MONTH'),
-      );
-    this.#retention = this.#pick(RETENTIONS.filter((next) => !isMixed(next)));
+    this.#retention = this.#pick(RETENTIONS);
     this.#written.add(deletionPolicyOf(this.#retention));
     this.#world.applyKafka({ kafka: { config: { ...NO_RETENTION, ...this.#retention } } });
   }

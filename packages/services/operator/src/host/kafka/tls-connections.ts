@@ -164,9 +164,7 @@ class TlsConnection implements ClusterConnection, NodeClient {
     const ask = <State>(role: Role, read: () => Promise<State>): Promise<State | undefined> | undefined => {
       if (pods.some((pod) => rolesOf(pod).includes(role)))
         return read().catch((error: Error) => {
-          // The client knows no controller to send its request to while the quorum has no leader.
-          const isLeaderless = role === 'controller' && /node -1 /.test(error.message);
-          problem ??= isLeaderless ? 'the quorum has no leader' : error.message;
+          problem ??= describeProblem(role, error);
           return undefined;
         });
       problem ??= `no ${role} runs`;
@@ -249,5 +247,12 @@ class TlsConnection implements ClusterConnection, NodeClient {
  * connection fails at once. The node's name is not looked up, because DNS would cache it as missing.
  */
 const UNREACHABLE_ADDRESS = '127.0.0.1';
+
+function describeProblem(role: Role, { message }: Error): string {
+  // The client knows no controller to send its request to while the quorum has no leader.
+  if (role === 'controller' && /node -1 /.test(message)) return 'the quorum has no leader';
+  const [, name] = /([\w-]+)\.[\w.-]+:\d+: connect ECONNREFUSED 127\.0\.0\.1:/.exec(message) ?? [];
+  return name === undefined ? message : `no pod runs for ${name}`;
+}
 
 const idOf = ({ metadata }: Pod): number => Number(metadata.name.split('-').at(-1));

@@ -12,6 +12,7 @@ import type { NodeState } from '../cluster-state.ts';
 import type { ClusterView, KafkaState } from '../observed.ts';
 import { podOf, STARTED_WITH } from '../pods.ts';
 import { parsePodTemplate, renderConfigMap } from '../render/node.ts';
+import { CLEANUP_POLICY } from '../spec/configuration.ts';
 import { metadataVersionOf } from '../spec/versions.ts';
 import { isSettled } from './restart-reasons.ts';
 import { type Phase, progress, saveAction, step, stepWithEvent, warn } from './step.ts';
@@ -21,8 +22,6 @@ import { type Phase, progress, saveAction, step, stepWithEvent, warn } from './s
  * Instead of deleting one, the operator sets it to the default value given here.
  */
 const UNDELETABLE: Readonly<Record<string, string>> = { 'min.insync.replicas': '1' };
-
-const POLICY = 'log.cleanup.policy';
 
 /** Compares two configuration values loosely, because Kafka normalizes them: it returns `0.5` for `.50`. */
 function isEqual(a: string | undefined, b: string): boolean {
@@ -48,14 +47,15 @@ export function* configure(view: ClusterView): Phase {
 
   const remove = gone.filter((name) => name in kafka.config && !(name in UNDELETABLE));
   const names = [...set.map(([name]) => name), ...remove].join(', ');
-  // Deletion must not begin under the old retention of a file.
-  const beginsDeletion = set.some(
-    ([name, value]) =>
-      name === POLICY && value.includes('delete') && kafka.config[POLICY]?.includes('delete') === false,
-  );
-  const dependsOnFiles = remove.length + restored.length > 0 || beginsDeletion;
-  if (names !== '' && dependsOnFiles && !clusterState.nodes.every((node) => runsLatestFile(view, node)))
-    return yield progress('Configuration', `Waiting for the nodes to restart before ${names} can change.`);
+  // A retention in the files changes with each restart. So deletion begins after the restarts, and ends before them.
+  const [deletes, willDelete] = [kafka.config, dynamic].map((one) => one[CLEANUP_POLICY]?.includes('delete') ?? true);
+  const dependsOnFiles = remove.length + restored.length > 0 || (willDelete && !deletes);
+  if (names !== '' && dependsOnFiles && !clusterState.nodes.every((node) => runsLatestFile(view, node))) {
+    const policy = { type: 'configure', set: { [CLEANUP_POLICY]: dynamic[CLEANUP_POLICY]! }, remove: [] } as const;
+    return yield deletes && !willDelete
+      ? stepWithEvent('Configuration', `Change ${CLEANUP_POLICY} without a restart`, policy)
+      : progress('Configuration', `Waiting for the nodes to restart before ${names} can change.`);
+  }
   if (set.length + remove.length > 0) {
     return yield stepWithEvent('Configuration', `Change ${names} without a restart`, {
       type: 'configure',

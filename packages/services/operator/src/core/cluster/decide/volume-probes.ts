@@ -91,7 +91,9 @@ const uidsOf = ({ pvcs }: Probe): string =>
  * Returns the report of a probe. If it fails, as in an image without a shell, a given cluster ID is trusted instead.
  */
 function reportOf(spec: ClusterSpec, pod: Pod | undefined): string | undefined {
-  if (pod?.status?.phase === 'Succeeded') return pod.status.containerStatuses?.[0]?.state?.terminated?.message ?? '';
+  // The phase of the pod changes a few seconds after its container has ended.
+  const ended = pod?.status?.containerStatuses?.[0]?.state?.terminated;
+  if (pod?.status?.phase === 'Succeeded' || ended?.exitCode === 0) return ended?.message ?? '';
   const given = givenClusterId(spec);
   const hasFailed = pod?.status?.containerStatuses?.[0]?.lastState?.terminated !== undefined;
   return given !== undefined && hasFailed ? `cluster.id=${given}` : undefined;

@@ -42,6 +42,7 @@ const THREAD_COUNT = /threads|fetchers|thread\.pool/;
  */
 const OAUTH_PRINCIPALS = 'io.strimzi.kafka.oauth.server.OAuthKafkaPrincipalBuilder';
 const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
+export const CLEANUP_POLICY = 'log.cleanup.policy';
 const PROVIDERS = 'org.apache.kafka.common.config.provider';
 
 /**
@@ -67,6 +68,12 @@ export function buildBrokerConfig(kafka: KafkaSection, names: Names, warnings: N
     isDynamic(name, value) ? 'dynamic' : 'fixed',
   );
   const own = Object.fromEntries(fixed);
+  if (CLEANUP_POLICY in own)
+    throw new InvalidResourceError(
+      `${CLEANUP_POLICY} cannot have a variable, because the operator must know it to change the retention safely. Write its value.`,
+      'InvalidConfigurationException',
+    );
+
   const configuration = {
     fixed: { ...own, ...authorization(kafka, names), ...providers(own['config.providers']) },
     dynamic: { ...inMilliseconds(Object.fromEntries(given)), ...Object.fromEntries(dynamic) },
