@@ -8,9 +8,11 @@
  * ```
  * Source: org.apache.kafka.common.record.internal.DefaultRecord.
  */
+
 import { Buffer } from 'node:buffer';
 import { saturate } from '@skarab/base';
 import { NO_SEQUENCE } from './batch-layout.ts';
+import { decodeHeaderKey, encodeHeaderKey } from './header-key.ts';
 import { incrementSequence } from './sequence.ts';
 import { type RecordCursor, sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from './varint.ts';
 
@@ -80,7 +82,7 @@ export function sizeOfRecordBody(record: TextRecord, offsetDelta: number, timest
   let size =
     1 + sizeOfVarlong(timestampDelta) + sizeOfVarint(offsetDelta) + sizeOfNullable(key) + sizeOfNullable(value);
   size += sizeOfVarint(headers.length);
-  for (const header of headers) size += sizeOfNullable(header.key) + sizeOfNullable(header.value);
+  for (const header of headers) size += sizeOfNullable(encodeHeaderKey(header.key)) + sizeOfNullable(header.value);
   return size;
 }
 
@@ -150,7 +152,7 @@ export function writeRecord(
   at = writeNullable(target, at, value);
   at = writeVarint(target, at, headers.length);
   for (const header of headers) {
-    at = writeText(target, at, header.key);
+    at = writeNullable(target, at, encodeHeaderKey(header.key));
     at = writeNullable(target, at, header.value);
   }
 
@@ -166,13 +168,9 @@ export function readHeaders(cursor: RecordCursor): readonly RecordHeader[] {
   const headers: RecordHeader[] = [];
   for (let i = 0; i < count; i++) {
     const key = cursor.readView(cursor.readVarint());
-    headers.push({ key: asBuffer(key).toString('utf8'), value: cursor.readNullableView() });
+    headers.push({ key: decodeHeaderKey(key), value: cursor.readNullableView() });
   }
   return headers;
-}
-
-function asBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
 /**
