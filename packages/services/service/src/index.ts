@@ -1,6 +1,6 @@
 export { ForwardingError, forwardRequest, sendToNode } from './forwarding.ts';
 export { GroupWorker, type WorkerRole } from './group-worker.ts';
-export { type InternalTopic, type PreparedTopic, prepareTopic } from './internal-topic.ts';
+export { type InternalTopic, type PreparedTopic, prepareTopic, readTopicConfig } from './internal-topic.ts';
 export { KafkaHealth } from './kafka-health.ts';
 export { OnDemand } from './on-demand.ts';
 export { PropertyCatalogue } from './property-catalogue.ts';

@@ -2,7 +2,7 @@
  * Creates and checks an internal topic. A service uses such a topic to keep its state, or to pass messages between its
  * nodes.
  */
-import { type KafkaError, StateError } from '@skarab/base';
+import { type Clock, type KafkaError, StateError, sleep } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 
 export interface InternalTopic {
@@ -46,22 +46,45 @@ export interface PreparedTopic extends Pick<InternalTopic, 'name' | 'from'> {
 export async function prepareTopic(
   admin: Admin,
   { name, partitions, replicationFactor, configs, isOrdered, mayBeUnchecked, from }: InternalTopic,
+  clock: Clock,
 ): Promise<PreparedTopic> {
   const replicas = replicationFactor === undefined ? {} : { replicationFactor };
   const found = (await admin.ensureTopic({ name, partitions, configs, ...replicas })).partitions;
   if (isOrdered === true && found.length > 1)
     throw new StateError(`the topic ${name} has ${found.length} partitions, but the service needs a topic with one`);
   if (configs['cleanup.policy'] === 'compact')
-    await checkCompacted(admin, name).catch((error: KafkaError) => {
+    await checkCompacted(admin, name, clock).catch((error: KafkaError) => {
       if (mayBeUnchecked !== true || error.code !== 'TOPIC_AUTHORIZATION_FAILED') throw error;
     });
   const starts = await admin.listOffsets(found.map((_, partition) => ({ topic: name, partition, at: from })));
   return { name, from, starts };
 }
 
-async function checkCompacted(admin: Admin, name: string): Promise<void> {
-  const { configs } = await admin.describeConfigs({ type: 'TOPIC', name, configs: ['cleanup.policy'] });
-  const policy = configs[0]?.value;
+/**
+ * Returns a configuration of a topic that exists. It retries for ten seconds while a broker does not know the topic
+ * yet, as when several nodes start at once and one has just created it.
+ *
+ * @throws KafkaError
+ */
+export async function readTopicConfig(
+  admin: Admin,
+  name: string,
+  key: string,
+  clock: Clock,
+): Promise<string | undefined> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      const { configs } = await admin.describeConfigs({ type: 'TOPIC', name, configs: [key] });
+      return configs[0]?.value ?? undefined;
+    } catch (error) {
+      if ((error as KafkaError).code !== 'UNKNOWN_TOPIC_OR_PARTITION' || attempt === 100) throw error;
+    }
+    await sleep(clock, 100);
+  }
+}
+
+async function checkCompacted(admin: Admin, name: string, clock: Clock): Promise<void> {
+  const policy = await readTopicConfig(admin, name, 'cleanup.policy', clock);
   if (policy === 'compact') return;
   throw new StateError(
     `the topic ${name} has cleanup.policy=${policy}, with which brokers delete records that are in use: set it to compact`,

@@ -11,7 +11,11 @@ const kafka = await broker.client();
 /** Opens a log that collects the values of its records, and cannot apply the value `bad`. */
 async function open(name: string, from: 'earliest' | 'latest', values: unknown[] = []): Promise<TopicLog> {
   await using admin = kafka.admin();
-  const topic = await prepareTopic(admin, { name, partitions: 2, configs: { 'cleanup.policy': 'compact' }, from });
+  const topic = await prepareTopic(
+    admin,
+    { name, partitions: 2, configs: { 'cleanup.policy': 'compact' }, from },
+    systemClock,
+  );
   return new TopicLog(topic, {
     kafka,
     clock: systemClock,
@@ -59,4 +63,9 @@ test('closing ends the waits, and a log on demand is replaced after it has stopp
   assert.notEqual(await onDemand.get(), first);
   await onDemand.close();
   await assert.rejects(onDemand.get(), /is stopping/);
+});
+
+test('a service starts although a broker does not know its new topic yet', async () => {
+  broker.faults.fail('DescribeConfigs', 'UNKNOWN_TOPIC_OR_PARTITION', { times: 2 });
+  await (await open('just-created', 'earliest')).close();
 });

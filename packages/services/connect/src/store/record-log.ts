@@ -69,7 +69,7 @@ export class KafkaLog implements RecordLog {
     apply: ApplyRecord,
   ): Promise<KafkaLog> {
     const configs = { ...topic.configs, 'cleanup.policy': 'compact' };
-    const prepared = await prepareTopic(admin, { ...topic, configs, mayBeUnchecked: true, from: 'earliest' });
+    const prepared = await prepareTopic(admin, { ...topic, configs, mayBeUnchecked: true, from: 'earliest' }, clock);
     const log = new TopicLog(prepared, {
       kafka,
       clock,

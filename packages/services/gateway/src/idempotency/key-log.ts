@@ -4,7 +4,7 @@
  */
 import type { Clock, Logger } from '@skarab/base';
 import type { ConsumerRecord, Kafka, ProducerRecord } from '@skarab/client';
-import { type PreparedTopic, prepareTopic, TopicLog } from '@skarab/service';
+import { type PreparedTopic, prepareTopic, readTopicConfig, TopicLog } from '@skarab/service';
 import { hasFreeSlot } from '@skarab/service/callers';
 import type { WrittenRecord } from '../records/record-to-write.ts';
 
@@ -65,14 +65,14 @@ export class KeyLog {
    */
   static async open(kafka: Kafka, clock: Clock, logger: Logger): Promise<KeyLog> {
     await using admin = kafka.admin();
-    const topic = await prepareTopic(admin, {
+    const wanted = {
       name: KEY_TOPIC,
       partitions: PARTITIONS,
       configs: { 'cleanup.policy': 'delete', 'retention.ms': String(DEFAULT_WINDOW_MS), 'segment.ms': '600000' },
       from: 'earliest',
-    });
-    const { configs } = await admin.describeConfigs({ type: 'TOPIC', name: KEY_TOPIC, configs: ['retention.ms'] });
-    const retentionMs = Number(configs[0]?.value ?? DEFAULT_WINDOW_MS);
+    } as const;
+    const topic = await prepareTopic(admin, wanted, clock);
+    const retentionMs = Number((await readTopicConfig(admin, KEY_TOPIC, 'retention.ms', clock)) ?? DEFAULT_WINDOW_MS);
     return new KeyLog(kafka, topic, retentionMs < 0 ? Number.POSITIVE_INFINITY : retentionMs, clock, logger);
   }
 

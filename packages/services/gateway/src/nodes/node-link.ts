@@ -58,7 +58,7 @@ export class NodeLink {
    */
   static async open(options: NodeLinkOptions): Promise<NodeLink> {
     await using admin = options.kafka.admin();
-    return new NodeLink(options, await prepareTopic(admin, TOPIC));
+    return new NodeLink(options, await prepareTopic(admin, TOPIC, options.clock));
   }
 
   private constructor(options: NodeLinkOptions, topic: PreparedTopic) {

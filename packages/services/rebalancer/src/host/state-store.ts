@@ -55,7 +55,7 @@ export class StateStore {
   static async open(context: HostContext, name: string): Promise<StateStore> {
     await using admin = context.kafka.admin({ defaultApiTimeoutMs: READ_TIMEOUT_MS });
     const own = { name, partitions: 1, configs: STATE_TOPIC_CONFIGS, isOrdered: true, from: 'earliest' } as const;
-    const store = new StateStore(context, await prepareTopic(admin, own));
+    const store = new StateStore(context, await prepareTopic(admin, own, context.clock));
     await store.refresh().catch(async (error: unknown) => {
       await store.close();
       throw error;

@@ -57,7 +57,7 @@ export class SchemaLog {
 
   static async #create({ kafka, topic, state, clock, logger }: SchemaLogOptions): Promise<SchemaLog> {
     await using admin = kafka.admin();
-    const prepared = await prepareTopic(admin, { ...TOPIC, name: topic });
+    const prepared = await prepareTopic(admin, { ...TOPIC, name: topic }, clock);
     const { clusterId } = await admin.describeCluster();
     const log = new TopicLog(prepared, {
       kafka,
