@@ -7,6 +7,7 @@ import { eventually } from '../../../../tests/harness/eventually.ts';
 import { Replicator, readStatus, recopy, verify } from '../src/index.ts';
 import {
   commit,
+  EACH_SECOND,
   EXACTLY_ONCE,
   fileOf,
   nextOf,
@@ -197,4 +198,36 @@ test("headers keep their bytes although the worker's header converter is the def
   await a.broker.produce('t', [{ value: '1', headers: { text: 'plain' } }]);
   await using _ = await start();
   await eventually(async () => assert.deepEqual((await recordsIn(b, 'A.t'))[0]!.headers, [['text', 'plain']]));
+});
+
+test('a partition whose copy has no leader stops no other, even if it has filled the buffer of the producer', async (t) => {
+  const a = await startSide(t, { topics: ['t', 'u'] });
+  const config = { 'auto.create.topics.enable': false, 'min.insync.replicas': 1 };
+  await using cluster = await startCluster({ brokers: 3, config });
+  const kafka = await cluster.client();
+  await using admin = kafka.admin();
+  const [second, third] = [2, 3];
+  await admin.createTopics([
+    { name: 'A.t', assignment: [[third]] },
+    { name: 'A.u', assignment: [[second]] },
+  ]);
+  const properties = fileOf(a.broker.bootstrapServers, cluster.bootstrapServers, {
+    ...EACH_SECOND,
+    'emit.checkpoints.enabled': 'false',
+    'tasks.max': '1',
+    'B.producer.buffer.memory': '200000',
+  });
+  const copied = (topic: string, values: readonly string[]) =>
+    eventually(async () => assert.deepEqual(await valuesIn({ kafka, admin }, topic), values));
+  await using _ = await Replicator.start({ properties });
+  await produce(a, 't', ['first']);
+  await copied('A.t', ['first']);
+
+  const large = numbers(0, 50).map((number) => number.padEnd(20_000));
+  await cluster.stop(third);
+  await produce(a, 't', large);
+  await produce(a, 'u', ['other']);
+  await copied('A.u', ['other']);
+  await cluster.start(third);
+  await copied('A.t', ['first', ...large]);
 });

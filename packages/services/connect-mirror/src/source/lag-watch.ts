@@ -15,6 +15,7 @@ type Cause = Blockage['cause'] | 'offline' | 'transaction';
 const STATES: Readonly<Record<Cause, 'RUNNING' | 'FAILED'>> = {
   start: 'RUNNING',
   offline: 'RUNNING',
+  unwritable: 'RUNNING',
   transaction: 'RUNNING',
   cycle: 'FAILED',
   unreadable: 'FAILED',

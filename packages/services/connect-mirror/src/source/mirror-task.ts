@@ -7,7 +7,7 @@
  */
 import { CorruptDataError, KafkaError, sleep, TimeSlice } from '@skarab/base';
 import type { Admin } from '@skarab/client';
-import { BatchReader, type Discontinuity, type FetchedBatches } from '@skarab/client/batches';
+import { BatchReader, type FetchedBatches } from '@skarab/client/batches';
 import {
   type PartitionOffset,
   RetriableError,
@@ -17,17 +17,16 @@ import {
   type SourceTask,
   type SourceTaskContext,
   type SourceTransaction,
-  type TopicPartition,
 } from '@skarab/connector';
-import { createAdmin, createKafka, fetchTopicIds, repeat } from '../clients.ts';
+import { createAdmin, createKafka, repeat } from '../clients.ts';
 import { nameOf } from '../core/checkpoint-plan.ts';
 import { fetchBytes, mergeSizes } from '../core/copy-plan.ts';
 import type { Gap } from '../core/gap.ts';
-import { FROM_START } from '../core/offset-runs.ts';
 import { createReplicationPolicy, createTopicClassifier } from '../core/selection.ts';
 import type { sourceSettings } from '../core/settings.ts';
 import { FlowStateReader, STATE_INTERVAL_MS } from '../flow-state.ts';
 import { readAssignedNames } from '../task-configs.ts';
+import { FetchPositions } from './fetch-positions.ts';
 import { GapReporter } from './gap-reporter.ts';
 import { addBatches, toRecords } from './items.ts';
 import { LagWatch } from './lag-watch.ts';
@@ -35,7 +34,6 @@ import { MapWriter } from './map-writer.ts';
 import { type MirroredItem, MirroredPartition } from './mirrored-partition.ts';
 import { Rejections } from './rejections.ts';
 import { RoundTrip } from './round-trip.ts';
-import { findStarts, type Start } from './start-lookups.ts';
 import { TargetProbe } from './target-probe.ts';
 import { PARTITIONS_PROPERTY } from './topic-sync.ts';
 
@@ -79,9 +77,12 @@ export class MirrorTask implements SourceTask {
   readonly #rejections: Rejections;
   readonly #map: MapWriter | undefined;
   readonly #lag: LagWatch;
+  readonly #positions: FetchPositions;
   readonly #slice: TimeSlice;
   /** What the background work has found for the main loop: positions to store, and gaps to report. */
   readonly #found: (SourcePosition | Gap)[] = [];
+  /** Since when the worker has been busy with the latest items. It is infinite while the worker waits for more. */
+  #busySinceMs = Number.POSITIVE_INFINITY;
 
   /**
    * Creates the clients.
@@ -94,7 +95,9 @@ export class MirrorTask implements SourceTask {
     this.#byName = new Map(this.#partitions.map((partition) => [nameOf(partition), partition]));
     this.#slice = new TimeSlice(context.clock);
     const kafka = createKafka(context, 'source', 'consumer', 'replication-consumer');
-    this.#reader = new BatchReader(kafka, {}, (partition, error) => this.#blockUnreadable(partition, error));
+    this.#reader = new BatchReader(kafka, {}, (source, error) =>
+      this.#positions.blockUnreadable(this.#byName.get(nameOf(source))!, error),
+    );
     this.#admin = createAdmin(context, 'source', 'replication-task');
     this.#roundTrip = new RoundTrip(context, this.#admin);
     this.#target = new TargetProbe(context);
@@ -103,6 +106,19 @@ export class MirrorTask implements SourceTask {
     this.#rejections = new Rejections(context, this.#target);
     this.#map = context.settings['emit.offset-syncs.enabled'] ? new MapWriter(context) : undefined;
     this.#lag = new LagWatch(context, this.#partitions);
+    this.#positions = new FetchPositions({
+      context,
+      partitions: this.#partitions,
+      reader: this.#reader,
+      source: this.#admin,
+      target: this.#target,
+      gaps: this.#gaps,
+      rejections: this.#rejections,
+      map: this.#map,
+      lag: this.#lag,
+      notify: (position) => this.#notify(position),
+      isWorkerBlocked: () => context.clock.monotonicMs() - this.#busySinceMs > CHECK_INTERVAL_MS,
+    });
     context.signal.addEventListener('abort', () => void this.#reader.close());
   }
 
@@ -117,12 +133,16 @@ export class MirrorTask implements SourceTask {
         context.isExactlyOnce && this.#map?.ready(),
       ]);
       this.#sizeFetches();
-      void repeat(context, CHECK_INTERVAL_MS, 'cannot check the partitions', () => this.#check());
+      void repeat(context, CHECK_INTERVAL_MS, 'cannot check the partitions', () => this.#positions.check());
       void repeat(context, END_INTERVAL_MS, 'cannot look up the source end offsets', () =>
         this.#lag.update(this.#admin, this.#map),
       );
       void repeat(context, STATE_INTERVAL_MS, 'cannot read the state of the flow', () => this.#checkState());
-      while (await this.#reader.ready()) yield* this.#copy();
+      while (await this.#reader.ready()) {
+        this.#busySinceMs = context.clock.monotonicMs();
+        yield* this.#copy();
+        this.#busySinceMs = Number.POSITIVE_INFINITY;
+      }
     } catch (error) {
       if (context.signal.aborted) return;
       throw error instanceof KafkaError && error.retriable
@@ -178,94 +198,6 @@ export class MirrorTask implements SourceTask {
     if (phase !== 'running') this.#context.restart('The flow was stopped.');
   }
 
-  /** Starts the partitions that wait, retries the blocked ones, and notices a deleted remote topic. */
-  async #check(): Promise<void> {
-    const { signal, logger } = this.#context;
-    const copied = this.#partitions.filter(({ targetTopicId }) => targetTopicId !== undefined);
-    const ids =
-      copied.length === 0
-        ? undefined
-        : await fetchTopicIds(
-            this.#target.admin,
-            copied.map(({ remoteTopic }) => remoteTopic),
-            { signal },
-          );
-    const deleted = copied.find(({ remoteTopic, targetTopicId }) => ids!.get(remoteTopic) !== targetTopicId);
-    if (deleted !== undefined) return this.#context.restart(`The remote topic ${deleted.remoteTopic} was deleted.`);
-
-    const idle = this.#partitions.filter(({ hasStarted, blockage }) => !hasStarted || blockage !== undefined);
-    if (idle.length === 0) return;
-    await this.#target.readConfigs(idle.map(({ remoteTopic }) => remoteTopic));
-    for (const partition of idle)
-      if (
-        partition.hasStarted &&
-        (partition.blockage?.cause !== 'rejected' || this.#rejections.limitOf(partition) === undefined)
-      )
-        this.#fetchFrom(partition);
-
-    const waiting = idle.filter(({ hasStarted }) => !hasStarted);
-    if (waiting.length === 0) return;
-    let count = 0;
-    try {
-      for await (const start of findStarts(
-        this.#context,
-        { source: this.#admin, target: this.#target.admin },
-        waiting,
-      )) {
-        this.#start(start);
-        count++;
-      }
-    } catch (error) {
-      const reason = `The task cannot find where to start: ${(error as Error).message}`;
-      for (const partition of waiting) if (!partition.hasStarted) partition.blockage = { cause: 'start', reason };
-    }
-    if (count > 0) logger.info({ count }, 'copying partitions');
-    if (!signal.aborted) this.#lag.report();
-  }
-
-  #start({ partition, facts: { sourceId, target, stored }, plan }: Start): void {
-    const { isExactlyOnce, logger } = this.#context;
-    partition.hasStarted = true;
-    partition.targetTopicId = target?.topicId;
-
-    if (plan.kind === 'resume') {
-      const { offset, topicId, leaderEpoch, copyOffset = 0, truncatedEnd, isExact } = plan.position;
-      if (truncatedEnd !== undefined) partition.truncated = [offset, truncatedEnd];
-      Object.assign(partition, { topicId, isExact: isExact && isExactlyOnce });
-      partition.withheldRuns.baseOffset = copyOffset;
-      partition.moveTo(offset, leaderEpoch);
-      partition.downstreamEndOffset = copyOffset;
-    } else {
-      if (plan.isRecopy)
-        logger.warn({ ...partition.remote }, 'the remote topic was deleted, so it is replicated from its start again');
-      partition.topicId = sourceId;
-      partition.isExact = isExactlyOnce && stored?.isExact === true && !plan.isRecopy;
-      // Publish an empty run, so that offsets can be translated even if the partition stays empty.
-      if (target !== undefined)
-        this.#map?.addAnchor(
-          partition,
-          { sourceId, targetId: target.topicId },
-          plan.isAtStart ? FROM_START : plan.offset,
-          target.endOffset,
-        );
-      // Store the position at once, or a restart could choose a later one.
-      const position = partition.moveTo(plan.offset);
-      if (!plan.isAtStart) this.#notify(position);
-    }
-    this.#fetchFrom(partition);
-  }
-
-  #fetchFrom(partition: MirroredPartition): void {
-    if (partition.blockage?.cause !== 'unreadable') partition.blockage = undefined;
-    this.#reader.seek(partition, partition.passedOffset, partition.topicId, partition.leaderEpoch);
-  }
-
-  #blockUnreadable(source: TopicPartition, { message }: Error): void {
-    const partition = this.#byName.get(nameOf(source))!;
-    partition.blockage = { cause: 'unreadable', reason: `${nameOf(source)} cannot be read: ${message}` };
-    this.#reader.stop(source);
-  }
-
   #addToMap(record: SourceRecord, place: PartitionOffset | undefined): void {
     const { writeContext } = record as MirroredItem;
     const { partition, ranges } = writeContext;
@@ -305,9 +237,10 @@ export class MirrorTask implements SourceTask {
     this.#sizeFetches();
     for (const result of this.#reader.take()) {
       const partition = this.#byName.get(nameOf(result))!;
-      if (result.kind !== 'batches') items.push(await this.#recover(partition, result));
+      if (result.kind !== 'batches') items.push(await this.#positions.recover(partition, result));
       // Skip what was prefetched before the partition was blocked or moved.
       if (result.kind !== 'batches' || result.offset !== partition.passedOffset) continue;
+      if (partition.blockage?.cause === 'unwritable') continue;
 
       partition.topicId = result.topicId;
       partition.endOffset = Math.max(partition.endOffset ?? 0, result.endOffset);
@@ -332,7 +265,7 @@ export class MirrorTask implements SourceTask {
             }
       } catch (error) {
         if (!(error instanceof CorruptDataError)) throw error;
-        this.#blockUnreadable(partition, error);
+        this.#positions.blockUnreadable(partition, error);
       }
 
       // Advance the stored offset past transaction markers and aborted records. Otherwise their deletion by retention
@@ -350,43 +283,6 @@ export class MirrorTask implements SourceTask {
     partition.blockage = this.#rejections.blockageOf(partition);
     this.#reader.stop(partition);
     return { ...fetched, batches: Iterator.from(fetched.batches).filter(({ lastOffset }) => lastOffset < limit) };
-  }
-
-  /**
-   * Handles an invalid fetch position: reports the gap, and seeks to an offset that skips no available record. Returns
-   * the new position.
-   */
-  async #recover(partition: MirroredPartition, { kind, offset, truncatedTo }: Discontinuity): Promise<SourceItem> {
-    const { topic, partition: index, topicId = null } = partition;
-    const report = (reason: Gap['reason'], firstOffset: number, lastOffset: number | null): Promise<void> =>
-      this.#gaps.report({ topic, partition: index, reason, firstOffset, lastOffset, topicId });
-    const offsetAt = async (end: 'earliest' | 'latest'): Promise<number> =>
-      (await this.#reader.offsetsAt(end, [partition], { signal: this.#context.signal }))[0]!;
-
-    let next = 0;
-    if (kind === 'recreated') {
-      await report('recreated', offset, null);
-      partition.topicId = undefined;
-      partition.truncated = undefined;
-      partition.isAtStart = true;
-    } else if (truncatedTo !== undefined) {
-      await report('truncated', truncatedTo, offset - 1);
-      next = truncatedTo;
-      partition.truncated = [truncatedTo, Math.max(offset, partition.truncated?.[1] ?? 0)];
-    } else {
-      const [start, end] = [await offsetAt('earliest'), await offsetAt('latest')];
-      next = offset >= start && offset <= end ? offset : start;
-      if (offset < start) await report('retention', offset, start - 1);
-      // The log was truncated at an unknown offset, so any record may be new. Replicate the partition from its start
-      // again.
-      if (offset > end) await report('truncated', end, offset - 1);
-      partition.isAtStart ||= offset > end;
-    }
-
-    const position = partition.moveTo(next);
-    this.#fetchFrom(partition);
-    this.#context.requestCommit();
-    return position;
   }
 
   #sizeFetches(): void {

@@ -29,7 +29,7 @@ export interface MirroredItem extends SourceRecord {
 /** Why a partition is not being fetched. */
 export interface Blockage {
   /** The label of the stall's metric. */
-  readonly cause: 'start' | 'cycle' | 'unreadable' | 'rejected';
+  readonly cause: 'start' | 'cycle' | 'unreadable' | 'unwritable' | 'rejected';
   readonly reason: string;
 }
 

@@ -5,6 +5,7 @@
 import type { Admin } from '@skarab/client';
 import { crc32c } from '@skarab/records';
 import { collectResults, createAdmin, type MirrorContext, warn } from '../clients.ts';
+import { nameOf } from '../core/checkpoint-plan.ts';
 import { encodeJson } from '../core/formats.ts';
 import { RoundTrip } from './round-trip.ts';
 
@@ -16,7 +17,7 @@ export class TargetProbe {
   readonly admin: Admin;
   readonly roundTrip: RoundTrip;
   readonly #context: MirrorContext;
-  readonly #topics = new Map<string, { readonly maxBytes: number; readonly fingerprint: number }>();
+  readonly #topics = new Map<string, { maxBytes: number; minIsr: number; fingerprint: number }>();
 
   constructor(context: MirrorContext) {
     this.#context = context;
@@ -33,6 +34,23 @@ export class TargetProbe {
     return this.#topics.get(topic)?.fingerprint;
   }
 
+  /** Returns why partitions of these remote topics accept no records, by the partitions' names. */
+  async findUnwritable(topics: Iterable<string>): Promise<Map<string, string>> {
+    const call = this.admin.describeTopics([...new Set(topics)], {
+      signal: this.#context.signal,
+      timeoutMs: TIMEOUT_MS,
+    });
+    const found = new Map<string, string>();
+    for (const { name: topic, partitions } of await collectResults(call, () => {}).catch(() => []))
+      for (const { partition, leader, replicas, inSyncReplicas } of partitions) {
+        const name = nameOf({ topic, partition });
+        if (leader === null) found.set(name, 'has no leader');
+        else if (inSyncReplicas.length < Math.min(replicas.length, this.#topics.get(topic)?.minIsr ?? 1))
+          found.set(name, 'has too few in-sync replicas');
+      }
+    return found;
+  }
+
   /** Reads the configurations of these remote topics. Never rejects. */
   async readConfigs(topics: Iterable<string>): Promise<void> {
     const { signal, properties } = this.#context;
@@ -45,6 +63,7 @@ export class TargetProbe {
         const fingerprint = crc32c(encodeJson([...own, ...values].sort()));
         this.#topics.set(topic, {
           maxBytes: Number(values.get('max.message.bytes') ?? DEFAULT_MAX_BYTES),
+          minIsr: Number(values.get('min.insync.replicas') ?? 1),
           fingerprint,
         });
       }
