@@ -2,7 +2,7 @@
  * Runs a real PostgreSQL on a free port, with `wal_level=logical`. The user `postgres` needs no password. The exit of
  * the parent process ends it.
  */
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { chown, mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -126,6 +126,18 @@ export class Postgres implements AsyncDisposable {
   async stop(): Promise<void> {
     this.#child?.kill('SIGINT');
     await this.#ended;
+  }
+
+  /** Copies the data directory during a restart. Returns a function that restarts the server with that copy. */
+  async takeDiskSnapshot(): Promise<() => Promise<void>> {
+    const whileStopped = async (from: string, to: string): Promise<void> => {
+      await this.stop();
+      await rm(to, { recursive: true, force: true });
+      execFileSync('cp', ['-a', from, to]);
+      await this.start();
+    };
+    await whileStopped(this.#data, `${this.#data}.copy`);
+    return () => whileStopped(`${this.#data}.copy`, this.#data);
   }
 
   /** Sends SIGKILL to all processes of the server, and resolves when they are gone. */

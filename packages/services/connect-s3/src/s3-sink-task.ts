@@ -203,7 +203,7 @@ export class S3SinkTask implements SinkTask {
     if (atMs < (this.#timer?.atMs ?? Number.POSITIVE_INFINITY)) {
       const { clock } = this.#context;
       this.#timer?.timer.cancel();
-      const timer = clock.after(atMs - clock.nowMs(), () => {
+      const timer = clock.after(Math.max(0, atMs - clock.nowMs()), () => {
         this.#timer = undefined;
         this.#context.requestCommit();
       });

@@ -6,7 +6,8 @@ import { MetricsRegistry, renderPrometheus } from '@skarab/telemetry';
 import { startBroker } from '@skarab/testing';
 import { until } from '../../../../tests/harness/eventually.ts';
 import { ignoredFilters, ignoredSettings, misspelledSettings } from '../src/core/ignored-settings.ts';
-import { watchConsumer } from '../src/job/consumer-watch.ts';
+import { watchConsumer, watchTopics } from '../src/job/consumer-watch.ts';
+import { restartIfDeleted } from '../src/job/deleted-topics.ts';
 import { DeliveryWatch, settle } from '../src/job/delivery-watch.ts';
 import type { JobScope } from '../src/job/job-scope.ts';
 import { STALL_MS, Stalls } from '../src/job/stalls.ts';
@@ -173,6 +174,40 @@ test('a partition that cannot be read becomes a stall, while the consumer reads 
   watchConsumer({ clock, stalls }, consumer);
   await clock.advance(2 * STALL_MS);
   assert.match(reason!, /^offline-0 cannot be read/);
+});
+
+test('a source restarts if its records wait for a partition that a recreated topic lacks', async (t) => {
+  await broker.createTopic({ topic: 'shrunk', partitions: 2 });
+  const reasons: string[] = [];
+  const scope = { signal: t.signal, fail: ({ message }: Error) => reasons.push(message) } as unknown as JobScope;
+  const onStuck = restartIfDeleted(scope, () => admin);
+  await broker.createTopic({ topic: 'intact', partitions: 3 });
+  for (const topic of ['intact', 'shrunk']) onStuck(topic, { inFlight: 1, settled: 0, highestChosen: 2 });
+  await until(() => reasons.length > 0);
+  assert.match(reasons.join(), /^The topic shrunk was deleted[^,]*,[^,]*$/);
+});
+
+test('a sink says which of its topics do not exist, until they do', async (t) => {
+  await broker.createTopic({ topic: 'invoices' });
+  const clock = new ManualClock(0);
+  const reasons: (string | undefined)[] = [];
+  const watch = (index: number, topics: Parameters<typeof watchTopics>[2]): void => {
+    const stalls = new Stalls(clock, String, ([first]) => {
+      reasons[index] = first?.reason;
+    });
+    void watchTopics({ clock, stalls, signal: t.signal }, admin, topics);
+  };
+  const reach = (pattern: RegExp) =>
+    until(async () => {
+      await clock.advance(STALL_MS);
+      return pattern.test(reasons.join('|'));
+    });
+
+  watch(0, ['invoices', 'invoces']);
+  watch(1, (topic) => topic === 'invoces');
+  await reach(/them: invoces. Did you mean invoices\?\|No topic matches/);
+  await broker.createTopic({ topic: 'invoces' });
+  await reach(/^\|$/);
 });
 
 test('a misspelled setting gets a suggestion, and is an error if it would have kept data out', () => {

@@ -12,6 +12,8 @@ const TABLES =
   'create table t (id int primary key, v text); create table u (id int primary key); insert into t values (1)';
 const FILTERED = { 'publication.autocreate.mode': 'filtered' };
 const LARGE = `(select string_agg(md5(i::text), '') from generate_series(1, 300) i)`;
+const LOADED = 'create table p2 (like p including all); insert into p2 values (50)';
+const ATTACH = 'alter table p attach partition p2 for values from (50) to (60)';
 const stallOf = (source: TestSource, cause: string): string => source.run.stalls.get(cause)?.reason ?? '';
 
 async function checkEnvironment(t: TestContext, postgres: Postgres): Promise<void> {
@@ -19,18 +21,23 @@ async function checkEnvironment(t: TestContext, postgres: Postgres): Promise<voi
   const create = (sql: string, settings: Record<string, string> = {}): Promise<TestSource> =>
     TestSource.create(postgres, `db${++count}`, sql, { 'slot.guard.interval.ms': '50', ...settings });
 
-  await t.test('row-level security fails a snapshot, and is reported when it is enabled later', async () => {
+  await t.test('a table that row-level security hides stops no other, and is read once it is visible', async () => {
     await using source = await create(
-      `${TABLES}; create role app login replication; grant select on t, u to app; create publication db1 for table t, u`,
-      { 'database.user': 'app' },
+      `${TABLES}; insert into u values (2); alter table t enable row level security;
+      create role app login replication; grant select on t, u to app; create publication db1 for table t, u`,
+      { 'database.user': 'app', 'status.update.interval.ms': '100' },
     );
-    await source.query('alter table t enable row level security');
-    await assert.rejects(source.start(), /Row-level security hides rows of public.t /);
-    await source.query('alter table t disable row level security');
+    assert.deepEqual((await (await source.start()).take(1)).map(brief), ['r 2']);
+    await source.query('insert into u values (3)');
+    await source.take(1);
+    await source.stop();
     await source.start();
-    await source.query('alter table t enable row level security');
-    await until(() => /public.t /.test(stallOf(source, 'row_security')));
-    await assert.rejects(source.take(1), /row-level security/);
+    assert.equal(source.run.stalls.get('gap')?.state, 'FAILED');
+    assert.match(stallOf(source, 'row_security'), /Row-level security hides rows of public.t /);
+
+    await source.query('alter role app bypassrls');
+    assert.deepEqual((await source.take(1)).map(brief), ['r 1']);
+    await until(() => source.run.stalls.size === 0);
   });
 
   await t.test('a second source and a new table leave the rest of the publication as it is', async () => {
@@ -116,20 +123,41 @@ async function checkEnvironment(t: TestContext, postgres: Postgres): Promise<voi
     assert.deepEqual([...source.run.stalls], []);
   });
 
-  await t.test('a new type that may have changed values is reported, and a wider one is not', async () => {
-    await using source = await create(
-      'create table t (id int primary key, n numeric(5,2)); insert into t values (1, 1.25)',
+  for (const [statements, gap] of [
+    [['alter table t alter v type varchar(9), add w int default 1', 'vacuum full t', 'vacuum full p'], undefined],
+    [[`alter type e add value 'z' before 'a'`, 'truncate t; insert into t values (2)'], undefined],
+    [['alter table t alter n type int using n * 100'], /public.t is incomplete, because the table was rewritten/],
+    [['alter table p alter n type bigint using n * 1000'], /public.p is incomplete/],
+    [['alter table t set unlogged', 'update t set n = 2', 'alter table t set logged'], /was rewritten/],
+    [[`alter type e rename value 'a' to 'b'`], /label was renamed/],
+    [['create table p2 partition of p for values from (50) to (60); insert into p values (50)'], undefined],
+    [[LOADED, ATTACH], /public.p is incomplete, because the table got a partition/],
+    [[`${LOADED}; ${ATTACH}`], /got a partition/],
+    [['alter table t rename to x', 'update x set n = 2', 'alter table x rename to t'], /public.t is .* another name/],
+    [['alter table t alter id set default 0'], /another definition of its key/],
+  ] as const)
+    await t.test(
+      `${statements.join('; ')} is ${gap === undefined ? 'no gap' : 'a gap'}, also during a stop`,
+      async () => {
+        await using source = await create(
+          `create type e as enum ('a'); create table t (id int primary key, n int, v varchar(5), es e[]);
+        create table p (id int primary key, n int) partition by range (id); create table p1 partition of p default;
+        insert into t values (1, 1); insert into p values (1, 1)`,
+          { 'table.exclude.list': 'public.p[12]', 'publish.via.partition.root': 'true' },
+        );
+        await (await source.start()).take(2);
+        await source.stop();
+        await source.query(...statements);
+        await source.start();
+        // The task decides at the second check after the stream has passed the statements, and each marker takes one.
+        for (const marker of [10, 11]) {
+          await source.query(`insert into p values (${marker}); create table keyless${marker} (n int)`);
+          await source.takeUntil((event) => brief(event) === `c ${marker}`);
+          await until(() => stallOf(source, 'replica_identity').includes(`keyless${marker}`));
+        }
+        assert.match(stallOf(source, 'gap'), gap ?? /^$/);
+      },
     );
-    await (await source.start()).take(1);
-    await source.query('alter table t alter id type bigint, alter n type numeric(9,3); insert into t values (2)');
-    await source.take(1);
-    await source.stop();
-    await source.start();
-    assert.equal(stallOf(source, 'gap'), '');
-    await source.query('insert into t values (3)', 'alter table t alter n type numeric(5,1); insert into t values (4)');
-    await source.take(2);
-    await until(() => /new type may have changed its values/.test(stallOf(source, 'gap')));
-  });
 
   await t.test(
     'the sink fails for a column that was dropped and added again, until it is dropped there too',
@@ -259,4 +287,28 @@ test('a value that is too long for a string matters only if it is captured', {
   );
   await source.takeUntil((event) => brief(event) === 'r 1');
   assert.match(stallOf(source, 'signal'), /public.files was abandoned: A value is too large/);
+});
+
+test('a database that was restored from a disk snapshot is noticed, and one that was only restarted is not', async (t) => {
+  const postgres = await startPostgres(t);
+  if (postgres === undefined) return;
+  await using source = await TestSource.create(postgres, 'restored', TABLES);
+  await (await source.start()).take(1);
+  await source.stop();
+  const restore = await postgres.takeDiskSnapshot();
+
+  for (const id of [2, 3]) {
+    await source.start();
+    await source.query(`insert into t values (${id})`);
+    await source.take(1);
+    await source.run.next();
+    await source.stop();
+    // The slot returns to its position at the last checkpoint.
+    await postgres.kill();
+    await postgres.start();
+  }
+
+  await restore();
+  await source.query('insert into u values (1), (2), (3)', 'insert into t select generate_series(10, 20000)');
+  await assert.rejects(source.start(), /has other transactions than before, as after a restore/);
 });

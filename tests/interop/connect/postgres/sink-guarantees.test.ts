@@ -68,6 +68,15 @@ test('the guarantees of the PostgreSQL sink', async (t) => {
     assert.deepEqual(await idsOf('shop_once'), [0, 1, 2]);
   });
 
+  await t.test('rejects a truncate event from a topic with several partitions', async () => {
+    const properties = propertiesOf(postgres, { name: 'cut', 'truncate.enabled': 'true' });
+    await using run = await SinkRun.start(sink, properties, { partitionCount: 2 });
+    const event = eventsOf('cut', {});
+    await run.put([event('c', 1, {})]);
+    await assert.rejects(run.put([event('t', 1, {})]), /could delete newer rows/);
+    assert.deepEqual(await idsOf('shop_cut'), [1]);
+  });
+
   await t.test('forgets its position if the table was dropped, even if a new one has its name', async () => {
     await using first = await start('again');
     await first.put([eventsOf('again', {})('c', 1, {})]);

@@ -126,19 +126,25 @@ test('the PostgreSQL sink', async (t) => {
     assert.deepEqual(await problemsOf({ 'connection.username': 'nobody' }), ['connection.url']);
   });
 
-  await t.test('goes on after a dropped table and after a crash of the database', async () => {
-    const event = eventsOf('again', {});
-    await using run = await start();
-    const putAfterRetry = async (id: number): Promise<void> => {
-      await assert.rejects(run.put([event('c', id, {})]), RetriableError);
-      await run.put([event('c', id, {})]);
-    };
-    await run.put([event('c', 1, {})]);
-    await postgres.query('drop table shop_again');
-    await putAfterRetry(2);
-    await postgres.kill();
-    await postgres.start();
-    await putAfterRetry(3);
-    assert.deepEqual(await postgres.query('table shop_again'), [{ id: 2 }, { id: 3 }]);
-  });
+  await t.test(
+    'fails for a dropped table until it exists again, and goes on after a crash of the database',
+    async () => {
+      const event = eventsOf('again', {});
+      await using run = await start();
+      const putAfterRetry = async (id: number): Promise<void> => {
+        await assert.rejects(run.put([event('c', id, {})]), RetriableError);
+        await run.put([event('c', id, {})]);
+      };
+      await run.put([event('c', 1, {})]);
+      await postgres.query('drop table shop_again');
+      await assert.rejects(run.put([event('c', 2, {})]), RetriableError);
+      await assert.rejects(run.put([event('c', 2, {})]), /was dropped, and a new one would lack the earlier records/);
+      await postgres.query('create table shop_again (id int primary key)');
+      await run.put([event('c', 2, {})]);
+      await postgres.kill();
+      await postgres.start();
+      await putAfterRetry(3);
+      assert.deepEqual(await postgres.query('table shop_again'), [{ id: 2 }, { id: 3 }]);
+    },
+  );
 });

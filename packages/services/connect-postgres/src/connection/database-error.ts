@@ -35,3 +35,10 @@ export function translateError(error: unknown, address: string): RetriableError 
   if (code === '55P03' || code === '40P01') return new TableBusyError(text);
   return isRetriable ? new RetriableError(text) : new DatabaseError(text, code);
 }
+
+/** Returns whether a query has rows, or true if the database rejects it. */
+export const mayHaveRows = (result: Promise<readonly unknown[]>): Promise<boolean> =>
+  result.then(
+    (rows) => rows.length > 0,
+    (error) => error instanceof DatabaseError || error instanceof TableBusyError || Promise.reject(error),
+  );

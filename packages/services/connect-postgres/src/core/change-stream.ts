@@ -41,6 +41,8 @@ export interface StreamStart {
   /** Whether `lsn` comes from a stored source offset. */
   readonly isStored: boolean;
   readonly resume: ResumePoint | undefined;
+  /** See `StoredOffset.lastCommit`. */
+  readonly lastCommit?: Lsn | undefined;
   /**
    * The end of the WAL when the task started. The partly delivered transaction that `resume` refers to committed before
    * this LSN.
@@ -84,6 +86,8 @@ export class ChangeStream {
   readonly #start: StreamStart;
   #reached: Lsn;
   #lastCommit: Lsn | undefined;
+  /** The offset field `last_commit`. Unlike `#lastCommit`, it is always the end of a streamed transaction. */
+  #anchor: number | bigint | null;
   #resume: ResumePoint | undefined;
   #transaction: Transaction | undefined;
 
@@ -93,6 +97,7 @@ export class ChangeStream {
     this.#start = start;
     this.#reached = start.lsn;
     this.#lastCommit = start.isStored ? start.lsn : undefined;
+    this.#anchor = start.lastCommit === undefined ? null : compact(start.lastCommit);
     this.#resume = start.resume;
   }
 
@@ -138,6 +143,7 @@ export class ChangeStream {
       lsn,
       ts_usec: compact(this.#records.now.us),
       ...this.provenance,
+      ...(this.provenance && { last_commit: this.#anchor }),
       ...this.snapshotFields,
     };
     return { sourcePartition: this.#records.partition, sourceOffset };
@@ -225,6 +231,7 @@ export class ChangeStream {
   #commit(lsn: Lsn, out: SourceItem[]): void {
     const { counts } = this.#transaction!;
     this.#transaction = this.#resume = undefined;
+    this.#anchor = compact(lsn);
     this.#lastCommit = lsn;
     this.#advance(lsn);
     this.checkpoint(out, counts && this.#records.createTransactionRecord(counts.end(lsn)));
@@ -349,6 +356,7 @@ export class ChangeStream {
       offset['system_id'] = this.provenance.system_id;
       offset['timeline'] = this.provenance.timeline;
       offset['table_states'] = this.provenance.table_states;
+      offset['last_commit'] = this.#anchor;
     }
     if (!hasSeveralRecords && transaction.counts === undefined && this.snapshotFields === undefined) return offset;
     return {

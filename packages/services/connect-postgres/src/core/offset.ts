@@ -45,6 +45,8 @@ export interface StoredOffset {
   /** The system identifier and the timeline of the database. An offset that Debezium has written has neither. */
   readonly systemId?: string;
   readonly timeline?: number;
+  /** The end of the last transaction that the stream has had up to `lsn`, if that is known. */
+  readonly lastCommit?: Lsn;
   /** The LSN at which streaming resumes. */
   readonly lsn: Lsn;
   /**
@@ -86,9 +88,11 @@ export function readOffset(offset: SourceKey): StoredOffset {
   if (lsn === undefined) throw new PermanentError('The offset must have the field lsn');
   const isSnapshot = Boolean(offset['snapshot']) && offset['snapshot'] !== 'BLOCKING';
   const { system_id: systemId, timeline } = offset;
+  const lastCommit = readInteger(offset, 'last_commit');
   return {
     ...(typeof systemId === 'string' && { systemId }),
     ...(typeof timeline === 'number' && { timeline }),
+    ...(lastCommit !== undefined && { lastCommit }),
     lsn,
     isExact: commit !== undefined,
     resume: parseResumePoint(offset),

@@ -403,3 +403,7 @@ export const sourceSettings = {
 };
 
 export type SourceSettings = SettingsOf<typeof sourceSettings>;
+
+/** Whether the connector confirms its offsets to the slot, or leaves that to the administrator. */
+export const confirmsOffsets = (settings: SourceSettings): boolean =>
+  (settings['lsn.flush.mode'] ?? (settings['flush.lsn.source'] ? 'connector' : 'manual')) !== 'manual';

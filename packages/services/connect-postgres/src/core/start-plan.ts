@@ -20,6 +20,8 @@ export interface WalIdentity {
   readonly timeline: number;
   /** For each earlier timeline that led to this one, the LSN at which it was left. */
   readonly forks: ReadonlyMap<number, Lsn>;
+  /** Whether the WAL before the stored offset has other transactions than the connector has streamed from there. */
+  readonly hasDiverged?: boolean;
 }
 
 export interface StartPlan {
@@ -121,7 +123,8 @@ function describeGap(offset: StoredOffset, slot: SlotState | undefined, walEnd: 
 function describeOtherWal({ systemId, timeline, lsn, resume }: StoredOffset, wal: WalIdentity): string | undefined {
   if (systemId !== undefined && systemId !== wal.systemId)
     return `is in the database system ${wal.systemId} instead of ${systemId}, as after a dump and restore or an upgrade`;
-  if (timeline === undefined || timeline === wal.timeline) return undefined;
+  if (timeline === undefined || timeline === wal.timeline)
+    return wal.hasDiverged ? 'has other transactions than before, as after a restore from a disk snapshot' : undefined;
   const fork = wal.forks.get(timeline);
   if (fork !== undefined && lsn <= fork && (resume?.lsn ?? 0n) <= fork) return undefined;
   return `is on the timeline ${wal.timeline}, which lacks the last changes of the timeline ${timeline}, as after a failover or a recovery`;

@@ -3,7 +3,6 @@
 import type { TableName } from './capture-filters.ts';
 import type { Relation } from './pgoutput.ts';
 import type { CatalogType } from './types/column-type.ts';
-import { precisionAndScale } from './types/numbers.ts';
 
 export interface ColumnInfo {
   readonly name: string;
@@ -89,28 +88,4 @@ function formerName(name: string, relation: Relation, current: TableInfo): strin
     former?.typeId === current.columns[index]?.typeId &&
     current.columns.every((column) => column.name !== former?.name);
   return isRenamed ? former?.name : undefined;
-}
-
-/** Each of these types keeps all values of those before it in its list. */
-const WIDENINGS = [
-  ['int2', 'int4', 'int8', 'numeric', 'varchar', 'text'],
-  ['text', 'varchar'],
-  ['date', 'timestamp', 'timestamptz'],
-  ['json', 'jsonb'],
-];
-
-/** Whether ALTER COLUMN TYPE may have changed values between two versions of a table. The stream never sends those. */
-export function mayHaveConverted(before: TableInfo, after: TableInfo): boolean {
-  return after.columns.some(({ name, typeId, type, modifier }) => {
-    const old = before.columns.find((column) => column.name === name);
-    if (old === undefined) return false;
-    if (old.typeId !== typeId)
-      return !WIDENINGS.some(
-        (order) => order.includes(old.type.name) && order.indexOf(type.name) > order.indexOf(old.type.name),
-      );
-    // For the other types, a modifier is a limit that PostgreSQL enforces with an error.
-    const digitsOf = (one: number): number =>
-      one === -1 ? Infinity : type.name === 'numeric' ? precisionAndScale(one)[1] : one & 0xffff;
-    return /^(numeric|time|interval)/.test(type.name) && digitsOf(modifier) < digitsOf(old.modifier);
-  });
 }

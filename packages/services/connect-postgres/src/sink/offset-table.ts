@@ -12,16 +12,18 @@
  * A standby that lacks the last transactions also lacks their positions. After a failover, the task therefore reads
  * those records again.
  */
-import type { TopicPartition } from '@skarab/connector';
+import type { PartitionOffset, TopicPartition } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { quoteLiteral } from '../connection/sql.ts';
 import { OFFSETS_TABLE } from '../core/extensions.ts';
 import { assertCount } from './core/assertion.ts';
 import type { StoredPosition } from './core/positions.ts';
 
-export const CREATE_OFFSETS_TABLE = `create table if not exists ${OFFSETS_TABLE} (connector text, cluster_id text, topic text, partition int, topic_id text, leader_epoch int, next_offset bigint, source_lsn bigint, last_table regclass, primary key (connector, cluster_id, topic, partition))`;
+export const CREATE_OFFSETS_TABLE = `create table if not exists ${OFFSETS_TABLE} (connector text, cluster_id text, topic text, partition int, topic_id text, leader_epoch int, next_offset bigint, source_lsn bigint, last_table regclass, dropped_at bigint, primary key (connector, cluster_id, topic, partition))`;
 /** The message of the assertion that fails in a fenced transaction. */
 export const FENCED = 'The stored position has changed';
+
+const IS_DROPPED = 'last_table is not null and not exists (select from pg_class where oid = last_table)';
 
 const literal = (value: string | number | bigint | undefined): string =>
   value === undefined ? 'null' : quoteLiteral(String(value));
@@ -59,8 +61,15 @@ export class OffsetTable {
     const rows = this.#rowsOf(partitions);
     await this.#connection.query(
       `select pg_terminate_backend(pid) from pg_stat_activity, ${OFFSETS_TABLE} o where ${rows} and backend_xid = o.xmax and usename = session_user;
-      update ${OFFSETS_TABLE} set next_offset = null, last_table = null where ${rows} and last_table is not null and not exists (select from pg_class where oid = last_table)`,
+      update ${OFFSETS_TABLE} set dropped_at = next_offset, next_offset = null, last_table = null where ${rows} and ${IS_DROPPED}`,
     );
+  }
+
+  /** Whether a record follows those that were written to a table that has since been dropped. */
+  async followsDropped(origin: PartitionOffset): Promise<boolean> {
+    const end = `case when ${IS_DROPPED} then next_offset else dropped_at end`;
+    const sql = `select from ${OFFSETS_TABLE} where ${this.#rowsOf([origin])} and ${end} <= ${origin.offset}`;
+    return (await this.#connection.query(sql)).length > 0;
   }
 
   /** Returns the stored positions, after any transaction that is changing them. Partitions without one are left out. */
@@ -86,7 +95,7 @@ export class OffsetTable {
         ? 'next_offset is null'
         : `next_offset = ${from.offset} and topic_id is not distinct from ${literal(from.topicId)} and leader_epoch is not distinct from ${literal(from.leaderEpoch)}`;
     return `with moved as (update ${OFFSETS_TABLE} set next_offset = ${to.offset}, topic_id = ${literal(to.topicId)},
-      leader_epoch = ${literal(to.leaderEpoch)}, source_lsn = ${literal(to.sourceLsn)}, last_table = coalesce(to_regclass(${literal(table)}), last_table)
+      leader_epoch = ${literal(to.leaderEpoch)}, source_lsn = ${literal(to.sourceLsn)}, last_table = coalesce(to_regclass(${literal(table)}), last_table)${table === undefined ? '' : ', dropped_at = null'}
       where ${this.#rowsOf([to])} and ${isUnchanged} returning 1) ${assertCount('moved', 1, FENCED)}`;
   }
 
@@ -114,6 +123,6 @@ export async function forgetPositions(
       ? 'true'
       : `(topic, partition) in (${partitions.map(({ topic, partition }) => `(${literal(topic)}, ${partition})`)})`;
   await connection.query(
-    `update ${OFFSETS_TABLE} set next_offset = null where connector = ${literal(connector)} and ${chosen}`,
+    `update ${OFFSETS_TABLE} set next_offset = null, dropped_at = null where connector = ${literal(connector)} and ${chosen}`,
   );
 }

@@ -36,6 +36,8 @@ const CAUSED_BY_RECORD = /^(21|22|23|54|P0001)/;
 const CAUSED_BY_TABLE = /^(42|0A|2B|44|55)/;
 /** The SQLSTATEs for a missing table or column, which suggest that the cached table definition is stale. */
 const CAUSED_BY_STALE_CATALOG = /^(42P01|42703)$/;
+/** The SQLSTATE of an upsert whose key columns have no unique index. */
+const NO_MATCHING_KEY = '42P10';
 const FOREIGN_KEY_VIOLATION = '23503';
 /** How long a record that violates a foreign key waits for a record of another topic. */
 const FOREIGN_KEY_WAIT_MS = 60_000;
@@ -220,7 +222,8 @@ export class PostgresSinkTask implements SinkTask {
       // Write the earlier rows before the table changes, because a new column must also be filled in for them.
       if (change !== undefined && known === undefined) await this.#write(session, rows.splice(0));
       try {
-        const target = known ?? (change && (await tables.prepare(change)));
+        if (change?.kind === 'truncate') await this.#checkTruncate(origin.topic);
+        const target = known ?? (change && (await tables.prepare(change, session.offsets)));
         if (target === undefined) this.#counts.skipped++;
         else rows.push(formatRow(change!, target, this.#isPlaceholder));
       } catch (error) {
@@ -233,6 +236,14 @@ export class PostgresSinkTask implements SinkTask {
     await this.#write(session, rows);
   }
 
+  /** @throws DataError if the order of a truncate event and the topic's other records is unknown. */
+  async #checkTruncate(topic: string): Promise<void> {
+    if ((await this.#context.partitionCount(topic)) === 1) return;
+    throw new DataError(
+      `The truncate event could delete newer rows from the other partitions of ${topic}. Use a topic with one partition, or set truncate.enabled=false and delete the rows yourself.`,
+    );
+  }
+
   /** Writes a batch in one transaction. If PostgreSQL rejects a record, the batch is bisected to isolate it. */
   async #write(session: SinkSession, rows: readonly Row[]): Promise<void> {
     if (rows.length === 0) return;
@@ -242,6 +253,8 @@ export class PostgresSinkTask implements SinkTask {
     try {
       table = await this.#transact(session, moves, rows);
     } catch (error) {
+      if (error instanceof DatabaseError && error.code === NO_MATCHING_KEY)
+        error.message += '. The table has another key than the records. Alter its primary key, and restart the task.';
       if (!(error instanceof DatabaseError && CAUSED_BY_RECORD.test(error.code ?? ''))) throw error;
       if (rows.length === 1) return this.#onViolation(rows[0]!.change.record, error);
       await this.#write(session, rows.slice(0, rows.length >> 1));

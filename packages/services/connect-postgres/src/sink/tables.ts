@@ -2,12 +2,13 @@
  * Looks up, creates and alters the sink's tables. Several tasks may do so at once, so DDL runs under an advisory lock
  * on the table name.
  */
-import type { Logger } from '@skarab/connector';
+import { type Logger, PermanentError } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import type { Change, TableShape } from './core/changes.ts';
 import type { SinkOptions } from './core/sink-options.ts';
 import { createTarget, type Target } from './core/statements.ts';
 import { type Column, type ExistingTable, tableChanges } from './core/table-changes.ts';
+import type { OffsetTable } from './offset-table.ts';
 
 const COLUMNS = `
   select a.attname as name, format_type(a.atttypid, a.atttypmod) as type, coalesce(base.typname, t.typname) as "typeName",
@@ -43,12 +44,17 @@ export class Tables {
    * truncate whose table has not been auto-created yet.
    *
    * @throws DataError
+   * @throws PermanentError if the table was dropped, and a new one would lack its rows.
    * @throws the errors of `Connection`.
    */
-  async prepare({ shape: given, kind }: Change): Promise<Target | undefined> {
+  async prepare({ shape: given, kind, record }: Change, offsets: OffsetTable | undefined): Promise<Target | undefined> {
     let [shape, table] = [given, await this.#describe(given)];
     const exact = table === undefined && given.exact !== undefined ? await this.#describe(given.exact) : undefined;
     if (exact !== undefined) [shape, table] = [given.exact!, exact];
+    if (table === undefined && this.#options.createsTables && (await offsets?.followsDropped(record.origin)))
+      throw new PermanentError(
+        `The table ${shape.table} was dropped, and a new one would lack the earlier records. To fill it again, stop the connector and delete its offsets. To continue without them, create the table yourself.`,
+      );
     if (table === undefined && kind !== 'write' && this.#options.createsTables) return undefined;
     if (tableChanges(shape, table, this.#options).length > 0) table = await this.#change(shape);
     const target = createTarget(shape, table!.columns, this.#options.timeZone);

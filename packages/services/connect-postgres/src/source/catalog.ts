@@ -6,11 +6,11 @@ import { idOf, SYSTEM_SCHEMA, type TableName } from '../core/capture-filters.ts'
 import { type AddedColumn, backfillOf } from '../core/column-default.ts';
 import type { Relation } from '../core/pgoutput.ts';
 import { Table } from '../core/table.ts';
-import { type ColumnInfo, describeRelation, mayHaveConverted, type TableInfo } from '../core/table-info.ts';
-import type { TableWatch } from '../core/table-watch.ts';
+import { type ColumnInfo, describeRelation, type TableInfo } from '../core/table-info.ts';
+import type { TableFacts, TableWatch } from '../core/table-watch.ts';
 import type { CatalogType } from '../core/types/column-type.ts';
 
-export interface ListedTable extends TableName {
+export interface ListedTable extends TableName, Pick<TableFacts, 'columnsVersion' | 'keyDefinition' | 'enums'> {
   readonly id: number;
   readonly estimatedRows: number;
   /** Whether the table's changes are written to the WAL. It is false for an UNLOGGED table. */
@@ -62,6 +62,13 @@ const TABLES = `select c.oid::int8 as id, nspname as schema, relname as name, re
     relkind = 'p' or relispartition as "isPartitioned", relkind = 'p' as "hasPartitions", n.oid::int8 as "schemaId",
     array(select relid::oid::int8 from pg_partition_ancestors(c.oid) where relid <> c.oid) as "ancestorIds",
     relnatts as "columnCount", relfilenode::int8 as "fileNode", row_security_active(c.oid) as "hidesRows", relreplident as identity,
+    (select coalesce(sum(xmin::text::int8), 0)::text from pg_attribute where attrelid = c.oid and attnum > 0) as "columnsVersion",
+    (select string_agg(concat_ws(' ', attname, atttypid, atttypmod, regexp_replace(adbin::text, ':\\w*location -?\\d+', '', 'g')), ',' order by attnum)
+      from pg_index join pg_attribute on attrelid = indrelid and attnum = any((indkey::int2[])[:indnkeyatts - 1])
+      left join pg_attrdef on adrelid = attrelid and adnum = attnum where indrelid = c.oid and indisprimary) as "keyDefinition",
+    array(select json_build_object('id', enumtypid::int8, 'labels', array_agg(enumlabel order by oid)) from pg_enum where enumtypid in (
+      select unnest(array[atttypid, typelem, typbasetype]) from pg_attribute join pg_type t on t.oid = atttypid
+      where attrelid = c.oid and attnum > 0) group by enumtypid) as enums,
     relreplident = 'f' or exists(select from pg_index where indrelid = c.oid and indisvalid and indimmediate
       and (relreplident = 'd' and indisprimary or relreplident = 'i' and indisreplident)) as "hasIdentity",
     relreplident = 'i' and exists(select from pg_index k join pg_index r using (indrelid) where indrelid = c.oid and k.indisprimary
@@ -136,9 +143,7 @@ export class Catalog {
     const [row] = await connection.objects<TableRow>(TABLE, [relation.id]);
     const typeOf = await readTypes(connection, [...relation.columns, ...(row?.columns ?? [])]);
     const current = row ? this.#buildInfo(row, row.columns, typeOf) : this.#tables.get(relation.id)?.info;
-    const [known, info] = [this.#tables.get(relation.id)?.info, describeRelation(relation, current, typeOf)];
-    if (known !== undefined && mayHaveConverted(known, info)) this.#watch?.onConverted(idOf(info));
-    return this.#tableOf(info);
+    return this.#tableOf(describeRelation(relation, current, typeOf));
   }
 
   /**

@@ -11,6 +11,7 @@ import { quoteIdentifier, quoteLiteral } from '../connection/sql.ts';
 import type { CaptureFilters } from '../core/capture-filters.ts';
 import { formatLsn, type Lsn } from '../core/lsn.ts';
 import { decodeMessage, encodeStatus, type Message, type Relation } from '../core/pgoutput.ts';
+import type { SourceSettings } from '../core/settings.ts';
 import type { SourceContext } from './connections.ts';
 
 const UNDEFINED_OBJECT = '42704';
@@ -22,6 +23,14 @@ const MISSING_PUBLICATION =
 interface CopyWriter {
   sendCopyFromChunk(bytes: Buffer): void;
 }
+
+/** Returns the options of pgoutput for a server with this `server_version_num`. */
+export const pluginOptions = (settings: SourceSettings, version: number): (readonly [string, string])[] => [
+  ['proto_version', '1'],
+  ['publication_names', quoteIdentifier(settings['publication.name'])],
+  ...(version >= 140_000 ? [['messages', 'true'] as const] : []),
+  ...(settings['slot.stream.params']?.includes('none') ? [['origin', 'none'] as const] : []),
+];
 
 export class ReplicationStream {
   readonly #connection: Connection;
@@ -77,12 +86,7 @@ export class ReplicationStream {
     );
     const [senderTimeoutMs, version] = server!.map(Number) as [number, number];
 
-    const options = [
-      `proto_version '1'`,
-      `publication_names ${quoteLiteral(quoteIdentifier(settings['publication.name']))}`,
-      ...(version >= 140_000 ? [`messages 'true'`] : []),
-      ...(settings['slot.stream.params']?.includes('none') ? [`origin 'none'`] : []),
-    ];
+    const options = pluginOptions(settings, version).map(([name, value]) => `${name} ${quoteLiteral(value)}`);
     const sql = `START_REPLICATION SLOT ${quoteIdentifier(settings['slot.name'])} LOGICAL ${formatLsn(lsn)} (${options.join(', ')})`;
 
     // Send status updates well within `wal_sender_timeout`. Replying to the server's keepalives is not enough, because

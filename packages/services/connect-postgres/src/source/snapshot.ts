@@ -21,7 +21,7 @@
  * off, and read by a blocking snapshot of its own when all other tables are done. So no table is read twice, and a
  * snapshot always ends.
  */
-import type { SourceItem } from '@skarab/connector';
+import { PermanentError, type SourceItem } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { CopyOut } from '../connection/copy-out.ts';
 import { DatabaseError, TableBusyError } from '../connection/database-error.ts';
@@ -43,6 +43,7 @@ import { UnreadRows } from '../core/unread-rows.ts';
 import type { ListedTable, Published } from './catalog.ts';
 import { inSession, openSession } from './connections.ts';
 import { createSlot, type ExportedSnapshot, WAL_END } from './slot.ts';
+import { rowSecurityProblem } from './table-monitor.ts';
 import type { TaskDependencies } from './task-dependencies.ts';
 import { Wakeup } from './wakeup.ts';
 
@@ -327,7 +328,8 @@ export class Snapshot {
     const isPending = (id: string): boolean =>
       queue.isInitialPending ? isChosen(id) : queue.blocking.some((request) => request.table === id);
     const captured = await catalog.capturedTables(this.#connection);
-    const tables = captured.filter((table) => isPending(idOf(table)) && !finished.has(table.id));
+    const pending = captured.filter((table) => isPending(idOf(table)) && !finished.has(table.id));
+    const tables = this.#withoutHidden(pending);
 
     // As in Debezium, tables are read in the order of `table.include.list`.
     const patterns = compilePatterns(settings['table.include.list']);
@@ -343,6 +345,19 @@ export class Snapshot {
       );
 
     return tables;
+  }
+
+  /**
+   * Leaves out the tables that row-level security hides, and records their gaps, so that the others are still read.
+   *
+   * @throws PermanentError if the task does not stream, and so would never return to them.
+   */
+  #withoutHidden(tables: readonly ListedTable[]): ListedTable[] {
+    const { watch, monitor } = this.#dependencies;
+    const hidden = tables.filter(({ hidesRows }) => hidesRows);
+    if (!hidden.every((table) => watch.onHidden(idOf(table)))) throw new PermanentError(rowSecurityProblem(hidden));
+    if (hidden.length > 0) monitor.onGapsChanged();
+    return tables.filter(({ hidesRows }) => !hidesRows);
   }
 
   /**

@@ -6,11 +6,9 @@ import { PermanentError, type SourceItem, type SourceTask, sleep } from '@skarab
 import type { Connection } from '../connection/connection.ts';
 import { quoteIdentifier } from '../connection/sql.ts';
 import { createCaptureConfig } from '../core/capture.ts';
-import { idOf } from '../core/capture-filters.ts';
 import { ChangeStream, type StreamStart } from '../core/change-stream.ts';
 import { type Lsn, parseLsn } from '../core/lsn.ts';
 import { readOffset, type StoredOffset } from '../core/offset.ts';
-import { nameFilter } from '../core/patterns.ts';
 import { RecordFactory } from '../core/record-factory.ts';
 import { SnapshotQueue } from '../core/snapshot-queue.ts';
 import { planStart, type StartPlan, snapshotPolicy } from '../core/start-plan.ts';
@@ -22,9 +20,10 @@ import { ReplicationStream } from './replication-stream.ts';
 import { createSlot, dropSlot, identifyWal, readIdleSlot, type Slot, WAL_END } from './slot.ts';
 import { Snapshot } from './snapshot.ts';
 import { StreamingTask } from './streaming-task.ts';
-import { rowSecurityProblem, TableMonitor } from './table-monitor.ts';
+import { TableMonitor } from './table-monitor.ts';
 import type { TaskDependencies } from './task-dependencies.ts';
 import { Wakeup } from './wakeup.ts';
+import { hasDiverged } from './wal-history.ts';
 
 /**
  * The maximum number of records in a batch. Transforms and converters take a few milliseconds for this many records,
@@ -151,10 +150,11 @@ async function openStream(
   const [end] = await session.query(`select ${WAL_END}, pg_is_in_recovery()`);
   const walEnd = parseLsn(end![0]!);
   const connection = await openSession(context, 'replication', closed);
-  const wal = await identifyWal(connection);
+  const isRestored = stored && slot && (await hasDiverged(session, context, stored, slot));
+  const wal = { ...(await identifyWal(connection)), hasDiverged: isRestored === true };
   const plan = planStart(context.settings, stored, slot, walEnd, wal);
   if (plan.warning !== undefined) context.logger.warn({}, plan.warning);
-  await prepareTables(dependencies, session, plan.takesSnapshot);
+  await prepareTables(dependencies, session);
   if (plan.offset === undefined) watch.reset();
   await monitor.check(session);
 
@@ -168,6 +168,7 @@ async function openStream(
     lsn,
     isStored: plan.offset?.isExact === true,
     resume: plan.offset?.resume,
+    lastCommit: plan.offset?.lastCommit,
     walEnd,
   });
   monitor.onChanged = (states) => {
@@ -177,6 +178,7 @@ async function openStream(
       table_states: states,
     };
   };
+  monitor.rewrites.reached = () => stream.reached;
   monitor.onGapsChanged();
   void monitor.run();
 
@@ -185,11 +187,7 @@ async function openStream(
   return new StreamingTask(dependencies, { session, replication, stream, snapshot, wakeup });
 }
 
-async function prepareTables(
-  dependencies: TaskDependencies,
-  session: Connection,
-  takesSnapshot: boolean,
-): Promise<void> {
+async function prepareTables(dependencies: TaskDependencies, session: Connection): Promise<void> {
   const { context, catalog } = dependencies;
   const { settings, logger } = context;
   const tables = await catalog.capturedTables(session);
@@ -199,10 +197,6 @@ async function prepareTables(
     if (settings['guardrail.collections.limit.action'] === 'fail') throw new PermanentError(message);
     logger.warn({}, message);
   }
-
-  const isRead = nameFilter(settings['snapshot.include.collection.list']);
-  const hidden = tables.filter((table) => takesSnapshot && table.hidesRows && isRead(idOf(table)));
-  if (hidden.length > 0) throw new PermanentError(rowSecurityProblem(hidden));
 
   for (const name of Object.keys(context.properties).filter((each) =>
     /^(schema|table|column)\.(white|black)list$/.test(each),

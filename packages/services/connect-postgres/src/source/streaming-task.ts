@@ -6,11 +6,13 @@ import type { Timer } from '@skarab/base';
 import { type SourceItem, type SourcePosition, type SourceTask, sleep } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { DatabaseError } from '../connection/database-error.ts';
+import { idOf } from '../core/capture-filters.ts';
 import type { ChangeStream } from '../core/change-stream.ts';
 import { KeyCollisions } from '../core/key-collisions.ts';
 import type { Lsn } from '../core/lsn.ts';
 import { readOffset } from '../core/offset.ts';
 import type { Message, Relation, Tuple } from '../core/pgoutput.ts';
+import { confirmsOffsets } from '../core/settings.ts';
 import { parseSignal, type SnapshotRequest } from '../core/signal.ts';
 import { IncrementalSnapshot } from './incremental-snapshot.ts';
 import { KafkaSignals } from './kafka-signals.ts';
@@ -118,11 +120,8 @@ export class StreamingTask implements SourceTask {
 
   async onCommitted(positions: readonly SourcePosition[]): Promise<void> {
     const { context, queue } = this.#dependencies;
-    const { settings } = context;
-    const isManual =
-      (settings['lsn.flush.mode'] ?? (settings['flush.lsn.source'] ? 'connector' : 'manual')) === 'manual';
     for (const { sourceOffset } of positions) {
-      if (!isManual) this.#replication.confirm(readOffset(sourceOffset).lsn);
+      if (confirmsOffsets(context.settings)) this.#replication.confirm(readOffset(sourceOffset).lsn);
       const signalOffset = sourceOffset['signal_offset'];
       const isCommitted =
         typeof signalOffset === 'number' && (await this.#kafkaSignals?.commit(signalOffset)) !== false;
@@ -169,7 +168,8 @@ export class StreamingTask implements SourceTask {
           const completed = this.#reselector.complete(table, message, this.#xid);
           message = completed instanceof Promise ? await completed : completed;
         }
-      } else if (message.kind === 'BEGIN') {
+      } else if (message.kind === 'TRUNCATE') this.#onTruncated(message.relationIds);
+      else if (message.kind === 'BEGIN') {
         this.#xid = message.xid;
         this.#workingOnMs = Number(message.commitTimeUs) / 1000;
       } else if (message.kind === 'keepalive') {
@@ -188,11 +188,19 @@ export class StreamingTask implements SourceTask {
   }
 
   async #describe(relation: Relation): Promise<void> {
-    const { capture, catalog } = this.#dependencies;
+    const { capture, catalog, watch, monitor } = this.#dependencies;
+    if (watch.onStreamed(idOf(relation), relation.id)) monitor.onGapsChanged();
     if (capture.filters.hasTable(relation)) {
       this.#relations.set(relation.id, relation);
       this.#stream.tables.set(relation.id, await catalog.describeStreamedTable(this.#session, relation));
     } else this.#stream.tables.delete(relation.id);
+  }
+
+  #onTruncated(relationIds: readonly number[]): void {
+    const { monitor } = this.#dependencies;
+    const tables = relationIds.flatMap((id) => this.#stream.tables.get(id) ?? []);
+    for (const { id } of tables) monitor.rewrites.onTruncated(id);
+    if (tables.length > 0) monitor.onGapsChanged();
   }
 
   async #readAgain(requests: readonly SnapshotRequest[]): Promise<void> {
@@ -206,7 +214,7 @@ export class StreamingTask implements SourceTask {
   }
 
   async #onSignal(row: Tuple): Promise<void> {
-    const { context, catalog, queue } = this.#dependencies;
+    const { context, catalog, queue, monitor } = this.#dependencies;
     const signal = parseSignal(row, await catalog.capturedTables(this.#session));
     const fields = { signal: row[0], type: row[1] };
     if (signal.kind === 'ignore') return;
@@ -216,6 +224,8 @@ export class StreamingTask implements SourceTask {
       'signal',
       signal.kind === 'invalid' ? `The last signal was ignored: ${signal.reason}` : undefined,
     );
+    // A snapshot closes only the gaps that are known when it begins.
+    if (signal.kind === 'incremental' || signal.kind === 'blocking') await monitor.checkNow();
     if (signal.kind === 'incremental') queue.add(signal.requests);
     if (signal.kind === 'blocking')
       queue.block([

@@ -2,9 +2,10 @@
  * Keeps checking what the source relies on: the publication, the identity of each table, replica identities and
  * row-level security. What it finds goes into the task's status, and the other tables continue.
  */
+import { ConcurrencyLimit, getOrInsert } from '@skarab/base';
 import { sleep } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
-import { DatabaseError, TableBusyError } from '../connection/database-error.ts';
+import { mayHaveRows } from '../connection/database-error.ts';
 import { ownRowsOf } from '../connection/sql.ts';
 import { idOf } from '../core/capture-filters.ts';
 import type { Gap, TableFacts } from '../core/table-watch.ts';
@@ -12,6 +13,7 @@ import type { CaptureDependencies } from './capture-dependencies.ts';
 import type { ListedTable, Published } from './catalog.ts';
 import { inSession } from './connections.ts';
 import { isMaintained, membershipOf, namesOf, type Publication, readPublication } from './publication.ts';
+import { RewriteDetector } from './rewrite-detector.ts';
 
 const OPERATIONS = { c: 'inserts', u: 'updates', d: 'deletes', t: 'truncations' };
 const MAX_LISTED_GAPS = 20;
@@ -19,12 +21,15 @@ const MAX_LISTED_GAPS = 20;
 export class TableMonitor {
   /** Called with the new value of the offset field `table_states`. */
   onChanged: (states: string | null) => void = () => {};
+  readonly rewrites: RewriteDetector;
   readonly #dependencies: CaptureDependencies;
   readonly #reported = new Map<string, string | undefined>();
+  readonly #checks = new ConcurrencyLimit(1);
   #published = new Map<string, Published>();
 
   constructor(dependencies: CaptureDependencies) {
     this.#dependencies = dependencies;
+    this.rewrites = new RewriteDetector(dependencies.watch);
   }
 
   /** Returns the publication's row filter for a table, as of the last check. */
@@ -39,33 +44,47 @@ export class TableMonitor {
     while (intervalMs > 0) {
       await sleep(context.clock, intervalMs, signal);
       if (signal.aborted) return;
-      try {
-        await inSession(context, 'guard', signal, async (connection) => {
-          await connection.query('set lock_timeout = 5000');
-          await this.check(connection);
-        });
-        this.#report('check', undefined);
-      } catch (error) {
-        if (!signal.aborted)
-          this.#report('check', `The publication and the tables cannot be checked: ${(error as Error).message}`);
-      }
+      await this.checkNow();
+    }
+  }
+
+  /** Checks in a session of its own, and reports a failure in the status. Never rejects. */
+  async checkNow(): Promise<void> {
+    const { context, signal } = this.#dependencies;
+    const check = async (connection: Connection): Promise<void> => {
+      await connection.query('set lock_timeout = 5000');
+      await this.check(connection);
+    };
+    try {
+      await this.#checks.run(() => inSession(context, 'guard', signal, check));
+      this.#report('check', undefined);
+    } catch (error) {
+      if (!signal.aborted)
+        this.#report('check', `The publication and the tables cannot be checked: ${(error as Error).message}`);
     }
   }
 
   /** @throws the errors of `Connection`. */
   async check(connection: Connection): Promise<void> {
     const { context, catalog, capture, watch } = this.#dependencies;
+    this.rewrites.begin();
     // Read the catalog as of one moment, so that a concurrent ALTER PUBLICATION is seen either whole or not at all.
     await connection.query('begin isolation level repeatable read, read only');
     const all = await catalog.allTables(connection);
     const publication = await readPublication(connection, context.settings['publication.name']);
     this.#published = await catalog.published(connection);
+    const [xmin] = await connection.query('select txid_snapshot_xmin(txid_current_snapshot()) % (1::int8 << 32)');
     await connection.query('rollback');
 
     const captured = all.filter((table) => capture.filters.hasTable(table));
+    const files = filesOf(all);
+    const tables = captured.map((table) => factsOf(table, files.get(table.id)!, publication));
+    for (const [index, facts] of tables.entries())
+      if (this.#published.has(facts.table)) await this.rewrites.inspect(captured[index]!, facts, connection);
     watch.update({
-      tables: captured.map((table) => factsOf(table, publication)),
+      tables: tables.map((facts) => this.rewrites.settled(facts)),
       highestId: all.reduce((highest, { id }) => Math.max(highest, id), 0),
+      xmin: Number(xmin![0]),
       version: `${publication?.id} ${publication?.version}`,
       owner: publication?.owner ?? '',
     });
@@ -77,6 +96,7 @@ export class TableMonitor {
     if (publication !== undefined) this.#checkPublication(publication, captured);
     if (publication !== undefined) this.#checkIdentities(publication, all, captured);
     this.#checkRowSecurity(captured);
+    this.#readUnhidden(captured);
   }
 
   /** Call this before a snapshot reads a whole table, and call the result when it has. */
@@ -96,7 +116,7 @@ export class TableMonitor {
       .slice(0, MAX_LISTED_GAPS)
       .map(({ table, reason }) => `The topic of ${table} is incomplete, because the table ${reason}.`);
     const advice =
-      'The other tables continue. Correct the publication, and send an execute-snapshot signal for the table; skarab verify-cdc lists deleted rows that remain. ' +
+      'The other tables continue. Correct the cause, and send an execute-snapshot signal for the table; skarab verify-cdc lists deleted rows that remain. ' +
       'To accept the gap instead, set capture.gap.handling.mode=warn for one start.';
     const state = gaps.some(({ hasLostChanges }) => hasLostChanges) ? 'FAILED' : 'RUNNING';
     this.#report('gap', gaps.length === 0 ? undefined : [...lines, advice].join('\n'), state);
@@ -115,10 +135,7 @@ export class TableMonitor {
     }
     if (!needsRows || listed.hidesRows) return false;
     if (/^(no_data|never)$/.test(settings['snapshot.mode'])) return true;
-    return connection.query(`select from ${ownRowsOf(listed)} limit 1`).then(
-      (rows) => rows.length === 0,
-      (error) => (error instanceof DatabaseError || error instanceof TableBusyError ? false : Promise.reject(error)),
-    );
+    return !(await mayHaveRows(connection.query(`select from ${ownRowsOf(listed)} limit 1`)));
   }
 
   #checkPublication(publication: Publication, captured: readonly ListedTable[]): void {
@@ -179,6 +196,15 @@ export class TableMonitor {
     this.#report('row_security', hidden.length === 0 ? undefined : rowSecurityProblem(hidden));
   }
 
+  /** Queues a snapshot of the tables that row-level security no longer hides. */
+  #readUnhidden(captured: readonly ListedTable[]): void {
+    const { watch, queue } = this.#dependencies;
+    if (queue.isInitialPending || queue.blocking.length > 0) return;
+    const visible = new Set(captured.filter(({ hidesRows }) => !hidesRows).map(idOf));
+    const due = watch.gaps().filter(({ table, isUnread }) => isUnread && visible.has(table) && !queue.awaits(table));
+    if (due.length > 0) queue.block(due.map(({ table }) => ({ table, filter: null, surrogateKey: null })));
+  }
+
   #report(cause: string, reason: string | undefined, state: 'RUNNING' | 'FAILED' = 'RUNNING'): void {
     const { context } = this.#dependencies;
     if (reason !== undefined && reason !== this.#reported.get(cause)) context.logger.warn({ cause }, reason);
@@ -191,8 +217,16 @@ export const rowSecurityProblem = (tables: readonly ListedTable[]): string =>
   `Row-level security hides rows of ${namesOf(tables)} from the connector's user, so no snapshot can read them. ` +
   'Run ALTER ROLE name BYPASSRLS, or leave the table out with table.exclude.list.';
 
-function factsOf(table: ListedTable, publication: Publication | undefined): TableFacts {
-  const { id, columnCount, fileNode, isLogged } = table;
+/** Returns the files of each table and its partitions, by the table's OID. */
+function filesOf(tables: readonly ListedTable[]): Map<number, number[]> {
+  const files = new Map<number, number[]>();
+  for (const { id, ancestorIds, fileNode } of tables)
+    for (const owner of [id, ...ancestorIds]) getOrInsert(files, owner, () => []).push(fileNode);
+  return files;
+}
+
+function factsOf(table: ListedTable, files: readonly number[], publication: Publication | undefined): TableFacts {
+  const { id, columnCount, fileNode, columnsVersion, keyDefinition, enums, isLogged } = table;
   const member = publication && isLogged ? membershipOf(table, publication) : undefined;
   return {
     table: idOf(table),
@@ -203,5 +237,9 @@ function factsOf(table: ListedTable, publication: Publication | undefined): Tabl
     columnList: member?.columnList ?? null,
     columnCount,
     fileNode,
+    files: files.join(),
+    columnsVersion,
+    keyDefinition,
+    enums,
   };
 }

@@ -39,6 +39,9 @@ export interface Replica {
   keys(): AsyncIterable<readonly Key[]>;
 }
 
+/** The topic or the copy of a table does not exist. */
+export class MissingReplicaError extends RangeError {}
+
 export interface Difference {
   readonly key: Key;
   readonly kind: 'missing' | 'extra' | 'different' | 'changing';

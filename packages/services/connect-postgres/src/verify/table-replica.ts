@@ -7,7 +7,7 @@ import { quoteIdentifier } from '../connection/sql.ts';
 import type { Tuple } from '../core/pgoutput.ts';
 import type { Table } from '../core/table.ts';
 import type { SinkOptions } from '../sink/core/sink-options.ts';
-import type { Digests, Key, Replica } from './comparison.ts';
+import { type Digests, type Key, MissingReplicaError, type Replica } from './comparison.ts';
 import { digestOf, KeyedTable, typesOf } from './keyed-table.ts';
 
 /** Debezium's records do not keep the trailing zeros of a `numeric` without a scale. */
@@ -42,7 +42,7 @@ export async function openTableReplica(
   const quoted = (name: string): string => name.split('.').map(quoteIdentifier).join('.');
   const folded = await typesOf(connection, quoted(fold(exact)));
   const [name, types] = folded.size > 0 ? [fold(exact), folded] : [exact, await typesOf(connection, quoted(exact))];
-  if (types.size === 0) throw new RangeError(`the copy has no table ${exact}`);
+  if (types.size === 0) throw new MissingReplicaError(`the copy has no table ${exact}`);
 
   const locate = ({ field }: ComparedColumn): { name: string; type: string } => {
     const own = types.has(fold(field)) ? fold(field) : field;

@@ -11,7 +11,7 @@ import { placeholderTest } from '../core/placeholders.ts';
 import type { Table } from '../core/table.ts';
 import { createFormatter } from '../sink/core/column-values.ts';
 import { fieldOf } from '../transforms/change-event.ts';
-import type { Digests, Key, Replica } from './comparison.ts';
+import { type Digests, type Key, MissingReplicaError, type Replica } from './comparison.ts';
 import { digestOf } from './keyed-table.ts';
 import type { ComparedColumn } from './table-replica.ts';
 
@@ -90,7 +90,7 @@ export class TopicReplica implements Replica, AsyncDisposable {
     const { topic } = this.#table;
     await using admin = this.#options.kafka.admin();
     if ((await admin.listTopics()).every(({ name }) => name !== topic))
-      throw new RangeError(`the topic ${topic} does not exist`);
+      throw new MissingReplicaError(`the topic ${topic} does not exist`);
     const { partitions } = await admin.describeTopics(topic);
     this.#consumer.assign(partitions.map(({ partition }) => ({ topic, partition })));
     void this.#follow().catch((error) => {
@@ -165,6 +165,11 @@ export class TopicReplica implements Replica, AsyncDisposable {
     if (!isFields(key.value) || (event !== null && event['op'] === undefined))
       throw new RangeError(
         `offset ${record.offset} of ${record.topic}-${record.partition} is not a change event with a key`,
+      );
+
+    if (this.#keyColumns.some(({ field }) => !(field in (key.value as Fields))))
+      throw new RangeError(
+        `offset ${record.offset} of ${record.topic}-${record.partition} has a former key of the table (${Object.keys(key.value)})`,
       );
 
     const id = this.#idOf(key);

@@ -2,6 +2,7 @@
 import { silentLogger } from '@skarab/base';
 import { type Clock, type Properties, readSettings } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
+import { mayHaveRows } from '../connection/database-error.ts';
 import { ownRowsOf, quoteTable } from '../connection/sql.ts';
 import { type CaptureConfig, createCaptureConfig } from '../core/capture.ts';
 import { idOf } from '../core/capture-filters.ts';
@@ -20,7 +21,7 @@ import {
 import { Catalog } from '../source/catalog.ts';
 import { openSession } from '../source/connections.ts';
 import { selectList } from '../source/snapshot.ts';
-import { type Comparison, compare, type Difference, type Replica } from './comparison.ts';
+import { type Comparison, compare, type Difference, MissingReplicaError, type Replica } from './comparison.ts';
 import { KeyedTable, typesOf } from './keyed-table.ts';
 import { type ComparedColumn, openTableReplica } from './table-replica.ts';
 import { type TopicAccess, TopicReplica } from './topic-replica.ts';
@@ -91,15 +92,14 @@ export async function* verifyTables(options: VerifyOptions): AsyncGenerator<Tabl
       yield await verifyTable(table, published.get(id)?.rowfilter ?? 'true', listed.estimatedRows, sides, options);
     } catch (error) {
       signal.throwIfAborted();
-      yield {
-        table: id,
-        verdict: 'unverified',
-        reason: (error as Error).message,
-        rows: 0,
-        isComplete: false,
-        differences: [],
-        skippedColumns: [],
-      };
+      const report = { table: id, rows: 0, differences: [], skippedColumns: [] };
+      // A table that has never had a row has neither a topic nor a copy.
+      const isEmpty =
+        error instanceof MissingReplicaError &&
+        !(await mayHaveRows(source.query(`select from ${ownRowsOf(listed)} limit 1`)));
+      yield isEmpty
+        ? { ...report, verdict: 'equal', isComplete: true }
+        : { ...report, verdict: 'unverified', reason: (error as Error).message, isComplete: false };
     }
   }
 }

@@ -7,9 +7,10 @@ export class DeliveryWatch {
   /**
    * The number of records in flight, by topic. It is counted by topic, so that a busy topic cannot hide a stuck one.
    */
-  readonly #topics = new Map<string, { inFlight: number; settled: number; checked: number; sinceMs: number }>();
+  readonly #topics = new Map<string, InFlight & { checked: number; sinceMs: number }>();
 
-  constructor(scope: JobScope, task: SourceTask) {
+  /** `onStuck` is called every few seconds for a topic whose records are not acknowledged. */
+  constructor(scope: JobScope, task: SourceTask, onStuck: (topic: string, counts: InFlight) => void = () => {}) {
     const { clock } = scope;
     let waitMs = 0;
 
@@ -25,6 +26,7 @@ export class DeliveryWatch {
         }
       }
       if (stuck.length === 0) return undefined;
+      for (const topic of stuck) onStuck(topic, this.#topics.get(topic)!);
       return `Kafka does not accept the records for ${stuck.slice(0, 10).join(', ')}. Check that the topics exist, and that their partitions have leaders and enough in-sync replicas.`;
     });
 
@@ -43,7 +45,7 @@ export class DeliveryWatch {
   add(topic: string): InFlight {
     let counts = this.#topics.get(topic);
     if (counts === undefined) {
-      counts = { inFlight: 0, settled: 0, checked: -1, sinceMs: 0 };
+      counts = { inFlight: 0, settled: 0, highestChosen: -1, checked: -1, sinceMs: 0 };
       this.#topics.set(topic, counts);
     }
     counts.inFlight++;
@@ -54,6 +56,8 @@ export class DeliveryWatch {
 export interface InFlight {
   inFlight: number;
   settled: number;
+  /** The highest partition that the producer has chosen for a record without one, or -1. */
+  highestChosen: number;
 }
 
 export function settle(counts: InFlight): void {

@@ -14,9 +14,12 @@ export class SinkLag {
       const nowMs = scope.clock.nowMs();
       const lags = consumer.positions().map((position) => this.#lagMs(position, position.lag, nowMs));
       const highestMs = lags.reduce<number>((most, lagMs) => Math.max(most, lagMs ?? 0), 0);
-      // An unknown lag must not look like zero.
+      // An unknown lag must not look like zero. A task without partitions may be waiting for a rebalance.
       const isUnknown =
-        lags.length < consumer.assignment.length || lags.includes(undefined) || consumer.unreachable().length > 0;
+        lags.length === 0 ||
+        lags.length < consumer.assignment.length ||
+        lags.includes(undefined) ||
+        consumer.unreachable().length > 0;
       return isUnknown && highestMs === 0 ? [] : highestMs / 1000;
     });
   }

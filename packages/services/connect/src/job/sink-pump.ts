@@ -95,9 +95,10 @@ export class SinkPump {
       'Positions that were no longer in their log',
       () => this.#resets,
     );
-    scope.addMetric('gauge', `${prefix}_sink_record_lag_max`, 'The largest lag of a partition', () =>
-      this.#consumer.positions().reduce((most, { lag = 0 }) => Math.max(most, lag), 0),
-    );
+    scope.addMetric('gauge', `${prefix}_sink_record_lag_max`, 'The largest lag of a partition', () => {
+      const lags = this.#consumer.positions().flatMap(({ lag }) => lag ?? []);
+      return lags.length === 0 ? [] : lags.reduce((most, lag) => Math.max(most, lag));
+    });
   }
 
   /**

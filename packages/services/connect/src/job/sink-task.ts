@@ -10,6 +10,7 @@ import {
 } from '@skarab/connector';
 import { sinkConfig } from '../core/connector-config.ts';
 import { CommitTimer } from './commit-timer.ts';
+import { watchTopics } from './consumer-watch.ts';
 import { DeadLetterQueue } from './dead-letter-queue.ts';
 import type { JobScope } from './job-scope.ts';
 import { RecordErrors } from './record-errors.ts';
@@ -52,6 +53,7 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
   const context = scope.connectorContext(plugin);
   const defaults = { ...CONSUMER_DEFAULTS, ...scope.clientId('consumer'), 'group.id': `connect-${job.connector}` };
   const kafka = scope.kafkaFor('consumer', defaults);
+  const admin = scope.own(kafka.admin());
   const deadLetterQueue = await DeadLetterQueue.open(scope, settings);
 
   const errors = new RecordErrors<PartitionOffset>(scope, {
@@ -94,10 +96,8 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
       reject,
       requestCommit: timer.request,
       flushDeadLetters: async () => deadLetterQueue?.flush(),
-      clusterId: async () => {
-        await using admin = kafka.admin();
-        return (await admin.describeCluster({ signal: scope.signal })).clusterId;
-      },
+      clusterId: async () => (await admin.describeCluster({ signal: scope.signal })).clusterId,
+      partitionCount: async (topic) => (await admin.describeTopics(topic, { signal: scope.signal })).partitions.length,
     }),
   );
   scope.defer(() => task.close?.());
@@ -107,6 +107,7 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
   const pump = new SinkPump({ scope, task, decode, deadLetterQueue }, (events) =>
     kafka.consumer({ ...events, topics, autoCommit: false, signal: scope.signal }),
   );
+  if (job.task === 0) void watchTopics(scope, admin, topics);
   scope.link.onStarted();
   await Promise.all([pump.run().catch(scope.fail), timer.run(worker.settings.commitIntervalMs, () => pump.commit())]);
   await pump.finish();

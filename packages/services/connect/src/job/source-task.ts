@@ -16,6 +16,7 @@ import { transactionalIdOf } from '../core/job.ts';
 import { lookUp } from '../core/stored-offsets.ts';
 import { createsTopics, topicCreation } from '../core/topic-creation.ts';
 import { CommitTimer } from './commit-timer.ts';
+import { restartIfDeleted } from './deleted-topics.ts';
 import { DeliveryWatch } from './delivery-watch.ts';
 import type { JobScope } from './job-scope.ts';
 import { RecordErrors } from './record-errors.ts';
@@ -66,7 +67,9 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
   );
   scope.defer(() => task.close?.());
 
-  const deliveries = new DeliveryWatch(scope, task);
+  let opened: Admin | undefined;
+  const admin = (): Admin => (opened ??= scope.own(scope.kafkaFor('admin', scope.clientId('adminclient')).admin()));
+  const deliveries = new DeliveryWatch(scope, task, restartIfDeleted(scope, admin));
   const rejection = new Rejection(scope, task, producer);
   const dependencies = { scope, task, producer, errors, deliveries, rejection };
   const writer =
@@ -74,7 +77,7 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
       ? new AtLeastOnceWriter(dependencies)
       : new TransactionalWriter({ ...dependencies, ...transactions });
   const encode = errors.guard(stages, (record) => stages.encode(record));
-  const pump = new SourcePump(scope, writer, encode);
+  const pump = new SourcePump(scope, writer, encode, admin);
   scope.link.onStarted();
 
   const pumping = pump.run(task).catch(scope.fail);
@@ -132,7 +135,7 @@ class SourcePump {
   readonly #slice: TimeSlice;
   readonly #newTopic: ((name: string) => NewTopic) | undefined;
   readonly #created = new Set<string>();
-  #admin: Admin | undefined;
+  readonly #admin: () => Admin;
   #polled = 0;
   #written = 0;
 
@@ -140,11 +143,13 @@ class SourcePump {
     scope: JobScope,
     writer: SourceWriter,
     encode: (record: SourceRecord) => Eventually<EncodedRecord | null>,
+    admin: () => Admin,
   ) {
     const { config, worker } = scope.spec;
     this.#scope = scope;
     this.#writer = writer;
     this.#encode = encode;
+    this.#admin = admin;
     this.#topics = new UsedTopics(scope);
     this.#slice = new TimeSlice(scope.clock);
     this.#newTopic = worker.settings.createsTopics && createsTopics(config) ? topicCreation(config) : undefined;
@@ -231,10 +236,8 @@ class SourcePump {
   }
 
   async #create(topic: string): Promise<void> {
-    const scope = this.#scope;
-    this.#admin ??= scope.own(scope.kafkaFor('admin', scope.clientId('adminclient')).admin());
-    await this.#admin
-      .ensureTopic(this.#newTopic!(topic), { signal: scope.signal })
+    await this.#admin()
+      .ensureTopic(this.#newTopic!(topic), { signal: this.#scope.signal })
       .catch(explainReplicationFactorError('topic.creation.GROUP.replication.factor'));
     this.#created.add(topic);
   }

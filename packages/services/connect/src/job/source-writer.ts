@@ -66,6 +66,7 @@ export class Delivery {
   assign(topic: string, partition: number): void {
     this.#topic = topic;
     this.#partition = partition;
+    if (this.record.partition == null && partition > this.counts.highestChosen) this.counts.highestChosen = partition;
   }
 
   onWritten(offset: number): void {

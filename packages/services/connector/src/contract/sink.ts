@@ -25,6 +25,8 @@ export interface SinkTaskContext<Table extends PluginSettings> extends Connector
   flushDeadLetters(): Promise<void>;
   /** Resolves with the ID of the Kafka cluster that the records come from. */
   clusterId(): Promise<string>;
+  /** Resolves with the number of a topic's partitions, including those of other tasks. */
+  partitionCount(topic: string): Promise<number>;
 }
 
 /** A position that is no longer in its log. `offset` is the position before the reset. */

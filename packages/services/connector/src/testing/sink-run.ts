@@ -45,7 +45,9 @@ export class SinkRun implements AsyncDisposable {
   static async start<Table extends PluginSettings>(
     connector: SinkConnector<Table>,
     properties: Properties,
-    options: KitOptions = {},
+    options: KitOptions & {
+      /** The number of partitions of each topic. Default: 1. */ readonly partitionCount?: number;
+    } = {},
   ): Promise<SinkRun> {
     const run = new SinkRun();
     run.#task = await connector.start({
@@ -53,6 +55,7 @@ export class SinkRun implements AsyncDisposable {
       taskId: 0,
       flushDeadLetters: async () => {},
       clusterId: async () => 'test',
+      partitionCount: async () => options.partitionCount ?? 1,
       reject: (record, error) => {
         if (properties['errors.tolerance'] !== 'all') throw error;
         run.rejected.push({ record, error });
