@@ -1,13 +1,14 @@
 /**
- * A schema's ID is a part of each key, and so decides the partition. The registry gives the same ID only to the same
- * text, so the texts here are in the form in which Confluent's converters print them.
+ * A schema's ID is a part of each key, and so decides the partition. confluent-keys.json has what
+ * Confluent's converters 7.9.0 have registered and written for the keys below.
  */
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { Decimal, type Schema, schemaOf } from '@skarab/connector';
+import { type Data, Decimal, type Schema, schemaOf } from '@skarab/connector';
 import { SchemaRegistryServer } from '@skarab/schema-registry';
 import { SchemaRegistry } from '@skarab/serde/format';
 import { startBroker } from '@skarab/testing';
+import recorded from './confluent-keys.json' with { type: 'json' };
 import { registryConverter } from './registry-harness.ts';
 
 const broker = await startBroker();
@@ -15,39 +16,53 @@ const server = await SchemaRegistryServer.start({ kafka: await broker.client(), 
 after(() => server.close().then(() => broker.close()));
 const url = String(server.url);
 
-const schema = schemaOf.struct(
-  { shop: schemaOf.int16(), id: schemaOf.decimal(2, { parameters: { 'connect.decimal.precision': '10' } }) },
-  { name: 'shop.orders.Key' },
-);
-const value = { shop: 7, id: Decimal.parse('1.50') };
+const ZERO_UUID = '00000000-0000-0000-0000-000000000000';
+const KEYS: Record<string, readonly [Schema, unknown]> = {
+  i16: [schemaOf.int16(), 7],
+  i32: [schemaOf.int32(), 7],
+  i64: [schemaOf.int64(), 7n],
+  f64: [schemaOf.float64(), 1.5],
+  serial: [schemaOf.int32({ defaultValue: 0 }), 7],
+  opt: [schemaOf.int16({ optional: true }), 7],
+  text: [schemaOf.string(), 'a'],
+  bytes: [schemaOf.bytes(), Uint8Array.of(1, 2)],
+  bool: [schemaOf.boolean(), true],
+  obool: [schemaOf.boolean({ optional: true }), true],
+  dbool: [schemaOf.boolean({ defaultValue: true }), true],
+  dec: [schemaOf.decimal(2, { parameters: { 'connect.decimal.precision': '10' } }), Decimal.parse('1.50')],
+  zero: [schemaOf.decimal(0), Decimal.parse('0')],
+  uuid: [schemaOf.string({ name: 'io.debezium.data.Uuid', version: 1, defaultValue: ZERO_UUID }), 'a'],
+  enum: [schemaOf.string({ name: 'io.debezium.data.Enum', version: 1, parameters: { allowed: 'a,b' } }), 'a'],
+  date: [schemaOf.int32({ name: 'io.debezium.time.Date', version: 1 }), 7],
+  ts: [schemaOf.timestamp(), 7000n],
+};
 
-const PROTOBUF = `syntax = "proto3";
-package shop.orders;
+function keyOf(name: string): Data {
+  const [id, value] = KEYS[name]!;
+  const schema = schemaOf.struct({ shop: schemaOf.int16(), id }, { name: `shop.${name}_t.Key` });
+  return { schema, value: { shop: 7, id: value } };
+}
 
-import "confluent/type/decimal.proto";
-
-message Key {
-  int32 shop = 1 [(confluent.field_meta) = { params: [{ key: "connect.type", value: "int16" }] }];
-  confluent.type.Decimal id = 2 [(confluent.field_meta) = {
-    params: [{ value: "10", key: "precision" }, { value: "2", key: "scale" }]
-  }];
-}`;
-const JSON_SCHEMA =
-  '{"type":"object","title":"shop.orders.Key","properties":{"shop":{"type":"integer","connect.index":0,"connect.type":"int16"},' +
-  '"id":{"type":"string","title":"org.apache.kafka.connect.data.Decimal","connect.index":1,"connect.version":1,' +
-  '"connect.type":"bytes","connect.parameters":{"scale":"2","connect.decimal.precision":"10"}}}}';
-
-for (const [format, schemaType, text] of [
-  ['Protobuf', 'PROTOBUF', PROTOBUF],
-  ['JsonSchema', 'JSON', JSON_SCHEMA],
+for (const [format, schemaType] of [
+  ['Avro', 'AVRO'],
+  ['Protobuf', 'PROTOBUF'],
+  ['JsonSchema', 'JSON'],
 ] as const)
-  test(`a key with smallint and numeric gets the ID of Confluent's ${format} schema`, async () => {
-    const { id } = await new SchemaRegistry({ url }).register(`${format}-value`, { schemaType, schema: text });
-    const converter = registryConverter(format, url);
-    const bytes = await converter.encode(format, { schema, value });
-    assert.equal(Buffer.from(bytes!).readUInt32BE(1), id);
-    assert.deepEqual((await converter.decode(format, bytes)).value, value);
+  test(`keys have the schema IDs and the bytes that Confluent's ${format}Converter gives them`, async () => {
+    const converter = registryConverter(format, url, {}, undefined, true);
+    for (const name of Object.keys(KEYS)) {
+      const { schema, payload } = recorded[`${format} ${name}` as keyof typeof recorded];
+      const { id } = await new SchemaRegistry({ url }).register(`${format}-${name}-key`, { schemaType, schema });
+      const bytes = Buffer.from((await converter.encode(`${format}-${name}`, keyOf(name)))!);
+      assert.deepEqual([name, bytes.readUInt32BE(1), bytes.toString('hex', 5)], [name, id, payload]);
+    }
   });
+
+test('in a new subject, a decimal that JsonSchemaConverter writes as a string is declared as one', async () => {
+  const bytes = await registryConverter('JsonSchema', url, {}, undefined, true).encode('new', keyOf('dec'));
+  const { schema } = await new SchemaRegistry({ url }).schema(Buffer.from(bytes!).readUInt32BE(1), 'new-key');
+  assert.equal(schema, recorded['JsonSchema dec'].schema.replace('"number"', '"string"'));
+});
 
 test('an Avro subject stays compatible when a field becomes required, or a required one is added', async () => {
   const [optional, required] = [schemaOf.int32({ optional: true }), schemaOf.int32()];

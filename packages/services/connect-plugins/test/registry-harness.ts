@@ -10,13 +10,14 @@ export function registryConverter(
   url: string,
   properties: Properties = {},
   logger: Logger = silentLogger,
+  isKey = false,
 ) {
   const plugin = plugins.find(
     ({ className }) => className.startsWith('io.confluent') && className.endsWith(`.${format}Converter`),
   ) as ConverterPlugin;
   const converter = plugin.create!(
     pluginContext(plugin, { 'schema.registry.url': url, ...properties }, { logger }),
-    false,
+    isKey,
   );
   const encode = async (topic: string, data: Data) => (await converter.encode(topic, data)) as Uint8Array | null;
   const decode = async (topic: string, bytes: Uint8Array | null) => converter.decode(topic, bytes, () => undefined);

@@ -14,6 +14,8 @@ export interface ConnectFormat {
    * the format cannot describe such values.
    */
   schemaText(schema: Schema | undefined): string | undefined;
+  /** Returns the text that older versions of Confluent's converter have registered, if there are such versions. */
+  formerText?(schema: Schema): string;
   /**
    * Returns the writer for values of `schema`. `target` is the registry schema to write with. It is either the result
    * of `schemaText` or a schema that was already registered.

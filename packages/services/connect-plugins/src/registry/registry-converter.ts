@@ -140,18 +140,43 @@ export async function openConverter(
       { hasIndexes: format.type === 'PROTOBUF' },
     );
 
+  const subjectOf = (topic: string, { name = '' }: Schema): string =>
+    SUBJECT_NAMES[options.subject as keyof typeof SUBJECT_NAMES]({ topic, isKey }, name);
   const writers = perSchema((schema: Schema) => createSerde(schema, format.schemaText(schema)));
   const schemalessText = format.schemaText(undefined);
   const takesSchemaless = schemalessText !== undefined || options.useLatest || options.schemaId !== undefined;
   const [schemaless, readers] = [createSerde(undefined, schemalessText), createSerde(undefined, undefined)];
   const [versions, idHeader] = [new SubjectVersions(options, isKey), schemaHeader(isKey)];
 
-  // The schema ID is a part of a key's bytes, and so decides its partition. Only values may get another schema.
+  // The schema ID is a part of a key's bytes, and so decides its partition. So a key keeps the text that an older
+  // converter has registered.
+  const keyWriters = perSchema((schema: Schema) => {
+    const former = format.formerText?.(schema);
+    if (former === undefined || former === format.schemaText(schema)) return undefined;
+    return { former, byTopic: new Map<string, SchemaSerde<unknown, Data>>() };
+  });
+  const findKeyWriter = async (topic: string, schema: Schema, former: string): Promise<SchemaSerde<unknown, Data>> => {
+    const found = await options.registry
+      .lookUp(subjectOf(topic, schema), { schemaType: format.type, schema: former })
+      .catch((error) => (error instanceof RegistryError && error.status === 404 ? undefined : Promise.reject(error)));
+    return found === undefined ? writers(schema) : createSerde(schema, former);
+  };
+  const encodeKey = (topic: string, schema: Schema, value: unknown): Encoded | Promise<Encoded> => {
+    const choice = keyWriters(schema);
+    const serde = choice === undefined ? writers(schema) : choice.byTopic.get(topic);
+    if (serde !== undefined) return serde.serialize(value, { topic, isKey }) as Encoded | Promise<Encoded>;
+    return findKeyWriter(topic, schema, choice!.former).then((found) => {
+      choice!.byTopic.set(topic, found);
+      return encodeKey(topic, schema, value);
+    });
+  };
+
+  // Only values may get another schema.
   const mayRelax = !isKey && options.autoRegister === true && format.connectSchema !== undefined;
   const relaxedWriters = new WeakMap<Schema, Map<string, SchemaSerde<unknown, Data>>>();
   const encodeRelaxed = async (topic: string, schema: Schema, value: unknown, error: unknown): Promise<Encoded> => {
     if (!(error instanceof RegistryError && error.status === 409)) throw error;
-    const subject = SUBJECT_NAMES[options.subject as keyof typeof SUBJECT_NAMES]({ topic, isKey }, schema.name ?? '');
+    const subject = subjectOf(topic, schema);
     // `latest` could return a cached version.
     const latest = await options.registry.version(subject, (await options.registry.versions(subject)).at(-1)!);
     const previous = format.connectSchema!(checked(await options.registry.parse(latest)));
@@ -169,6 +194,7 @@ export async function openConverter(
       guarded(() => {
         if (schema === undefined && !takesSchemaless)
           throw new DataError('The value has no schema, and so this converter cannot write it. Use JsonConverter.');
+        if (isKey && schema !== undefined) return encodeKey(topic, schema, value);
         const serde = schema === undefined ? schemaless : (relaxedWriters.get(schema)?.get(topic) ?? writers(schema));
         const encoded = serde.serialize(value, { topic, isKey }) as Encoded | Promise<Encoded>;
         return encoded instanceof Promise && mayRelax && schema !== undefined

@@ -42,6 +42,8 @@ export function jsonSchemaFormat(settings: JsonSchemaSettings, logger: Logger): 
   return {
     type: 'JSON',
     schemaText: (schema) => schema && textOf(schema),
+    // Confluent's 7.9.2 and 8.0.0 still declare a decimal as a number, although they write it as a string.
+    formerText: jsonSchemaMapper({ ...settings, 'decimal.format': 'NUMERIC' }, writer),
     async writer(schema, target) {
       const validate = await validatorOf(target);
       return {

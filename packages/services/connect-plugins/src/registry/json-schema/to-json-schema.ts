@@ -25,8 +25,10 @@ export function jsonSchemaMapper(settings: JsonSchemaSettings, writer: JsonWrite
   function required(schema: Schema, index?: number): Fields {
     const parameters = Object.entries(schema.parameters ?? {}).filter(([name]) => !name.startsWith(NAMESPACE));
     const { type, ...shape } = shapeOf(schema);
+    // The JVM prints the type of a boolean last.
+    const isBoolean = type === 'boolean';
     return {
-      type,
+      ...(!isBoolean && { type }),
       title: schema.name,
       description: schema.doc,
       default: schema.defaultValue === undefined ? undefined : defaultOf(schema),
@@ -38,6 +40,7 @@ export function jsonSchemaMapper(settings: JsonSchemaSettings, writer: JsonWrite
       'connect.parameters':
         parameters.length > 0 ? hashedFields(inHashOrder(parameters), parameters.length) : undefined,
       ...shape,
+      ...(isBoolean && { type }),
     };
   }
 

@@ -3,7 +3,6 @@ import { type DescEnum, type DescField, type DescMessage, ScalarType } from '@bu
 import { type BinaryReader, type BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { DataError, Decimal, LogicalType, type Schema } from '@skarab/connector';
 import { DAY_MS, scaleOf } from '../../core/data/values.ts';
-import { PRECISION } from '../connect-format.ts';
 import { WRAPPERS } from './protobuf-names.ts';
 
 /** The type of a field, or of a map's key or value. Exactly one property is set. */
@@ -60,7 +59,7 @@ export function logicalWriter(schema: Schema): (writer: BinaryWriter, value: nev
       return (writer, value: Decimal) => {
         writer.tag(1, WireType.LengthDelimited).bytes(value.toBytes());
         const digits = String(value.unscaled).replace('-', '').length;
-        writeIntegers(writer, [Math.max(Number(schema.parameters?.[PRECISION] ?? 0), digits), value.scale], 2);
+        writeIntegers(writer, [digits, value.scale], 2);
       };
     case LogicalType.date:
       return (writer, days: number) => {
