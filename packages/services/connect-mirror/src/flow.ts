@@ -20,4 +20,5 @@ export {
 } from './groups.ts';
 export { MapReader, mapTopicDefinition } from './map-reader.ts';
 export { type CursorBatch, PartitionCursor } from './partition-cursor.ts';
+export { ConfigSync } from './source/config-sync.ts';
 export { type FollowedTopic, type FollowerContext, readTopic, TopicFollower } from './topic-follower.ts';

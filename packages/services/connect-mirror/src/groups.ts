@@ -2,7 +2,8 @@
 import type { KafkaError } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import type { PartitionOffset } from '@skarab/connector';
-import { collectResults } from './clients.ts';
+import { collectResults, fetchOffsets } from './clients.ts';
+import { nameOf } from './core/checkpoint-plan.ts';
 
 export interface Group {
   readonly groupId: string;
@@ -47,18 +48,25 @@ export async function fetchGroupOffsets(
   const idsOf = (isShare: boolean): string[] =>
     groups.filter(({ isShareGroup }) => isShareGroup === isShare).map(({ groupId }) => groupId);
   const consumers = await collectResults(admin.listGroupOffsets(idsOf(false), { signal }), onError);
-  const shares =
-    idsOf(true).length === 0 ? [] : await collectResults(admin.listShareGroupOffsets(idsOf(true), { signal }), onError);
+  const listShares = async () =>
+    idsOf(true).length === 0 ? [] : collectResults(admin.listShareGroupOffsets(idsOf(true), { signal }), onError);
+
+  // The stored start offset of a share group trails its acknowledgements. Without a lag, the group has finished all
+  // records up to an end offset that was read before that lag.
+  let shares = await listShares();
+  const drained = shares.flatMap(({ offsets }) => offsets.filter(({ lag }) => lag === 0));
+  const ends = await fetchOffsets(admin, 'latest', drained, { signal, isolationLevel: 'read_committed' });
+  if (ends.size > 0) shares = await listShares();
 
   const found = [
     ...consumers.map(({ groupId, offsets }) => ({ groupId, isShareGroup: false, offsets })),
     ...shares.map(({ groupId, offsets }) => ({
       groupId,
       isShareGroup: true,
-      offsets: offsets.map(({ topic, partition, startOffset }) => ({
+      offsets: offsets.map(({ topic, partition, startOffset, lag }) => ({
         topic,
         partition,
-        offset: startOffset ?? -1,
+        offset: Math.max(startOffset ?? -1, (lag === 0 ? ends.get(nameOf({ topic, partition })) : undefined) ?? -1),
         metadata: '',
       })),
     })),

@@ -56,6 +56,44 @@ describe('switching', { concurrency: true }, () => {
     );
   });
 
+  test('a failover brings the latest configurations, and a failback changes none in the source', async (t) => {
+    const { a, b, properties } = await setUp(t, {
+      ...SAME_NAMES,
+      'sync.topic.configs.enabled': 'true',
+      'sync.topic.configs.interval.seconds': '600',
+    });
+    const retain = ({ admin }: typeof a, ms: string) =>
+      admin.alterConfigs({ type: 'TOPIC', name: 't', set: { 'retention.ms': ms } });
+    const retentionOf = async ({ admin }: typeof a) =>
+      (await admin.describeConfigs({ type: 'TOPIC', name: 't', configs: ['retention.ms'] })).configs[0]!.value;
+    await produce(a, 't', numbers(0, 3));
+    await using _ = await Replicator.start({ properties });
+    await eventually(async () => assert.equal((await valuesIn(b, 't')).length, 3));
+
+    await retain(a, '-1');
+    assert.match((await failover({ properties })).notes.join(), /retention.ms of t/);
+    assert.equal(await retentionOf(b), '-1');
+
+    await retain(b, '3600000');
+    assert.match((await failback({ properties })).notes.join(), /differ: retention.ms of t/);
+    assert.equal(await retentionOf(a), '-1');
+  });
+
+  test('a share group that has acknowledged everything gets nothing again', async (t) => {
+    const { a, b, properties } = await setUp(t);
+    await produce(a, 't', numbers(0, 20));
+    await a.admin.alterShareGroupOffsets('queue', { topic: 't', partition: 0, offset: 0 });
+    {
+      await using consumer = a.kafka.shareConsumer({ groupId: 'queue', topics: 't' });
+      void consumer.forEach(() => {});
+      await eventually(async () => assert.equal((await a.admin.listShareGroupOffsets('queue')).offsets[0]!.lag, 0));
+    }
+
+    await using _ = await Replicator.start({ properties });
+    await failover({ properties });
+    assert.equal((await b.admin.listShareGroupOffsets('queue')).offsets[0]!.startOffset, 20);
+  });
+
   test('a failover waits for members and producers, and changes nothing if it gives up', async (t) => {
     const { a, properties } = await setUp(t);
     await produce(a, 't', numbers(0, 5));

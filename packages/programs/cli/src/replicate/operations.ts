@@ -43,7 +43,8 @@ function formatGroups({ groups }: Pick<FlowStatus, 'groups'>): string {
   return rows.length === 0 ? '' : `\n${formatTable(['GROUP', 'STATE'], rows)}`;
 }
 
-function formatMoves({ groups }: FailoverReport): string {
+function formatMoves({ flow, groups }: FailoverReport): string {
+  const target = flow.split('->')[1];
   const rows = groups
     .filter(({ state }) => state !== 'moved')
     .flatMap(({ groupId, offsets }) =>
@@ -54,7 +55,9 @@ function formatMoves({ groups }: FailoverReport): string {
         `${offset}`,
       ]),
     );
-  return rows.length === 0 ? '' : `\n${formatTable(['GROUP', 'PARTITION', 'OLD OFFSET', 'NEW OFFSET'], rows)}`;
+  return rows.length === 0
+    ? ''
+    : `\n${formatTable(['GROUP', 'PARTITION', `IN ${target} BEFORE`, `IN ${target} AFTER`], rows)}`;
 }
 
 function formatStatus(status: FlowStatus): string {

@@ -2,15 +2,16 @@
  * The background work of MirrorSourceConnector. It discovers source topics and creates their remote topics. It also
  * syncs topic configurations and ACLs.
  */
-import type { Admin, ConfigEntry, TopicDescription } from '@skarab/client';
+import type { Admin, TopicDescription } from '@skarab/client';
 import type { ConnectorContext, Properties } from '@skarab/connector';
-import { collectResults, createAdmin, hasCode, repeat, warn } from '../clients.ts';
+import { collectResults, createAdmin, repeat, warn } from '../clients.ts';
 import type { ReplicationPolicy } from '../core/replication-policy.ts';
-import { createFilter, createReplicationPolicy, createTopicClassifier, type TopicDecision } from '../core/selection.ts';
+import { createReplicationPolicy, createTopicClassifier, type TopicDecision } from '../core/selection.ts';
 import { intervalMsOf, type sourceSettings } from '../core/settings.ts';
-import { type ConfigRules, configChange, initialConfigs, missingAcls } from '../core/topic-plan.ts';
+import { FlowStateReader } from '../flow-state.ts';
 import { generateTaskConfigs } from '../task-configs.ts';
 import { checkWorkerCluster, isSameCluster } from './cluster-checks.ts';
+import { ConfigSync } from './config-sync.ts';
 
 type Context = ConnectorContext<typeof sourceSettings>;
 
@@ -29,7 +30,17 @@ export async function* sourceTasks(context: Context, maxTasks: number): AsyncGen
   await using target = createAdmin(context, 'target', 'replication');
   const ended = new AbortController();
   const own = { ...context, signal: AbortSignal.any([context.signal, ended.signal]) };
-  const sync = new TopicSync(own, source, target);
+  const configs = new ConfigSync(own, source, target);
+  const sync = new TopicSync(own, source, target, configs);
+  await using state = new FlowStateReader(own);
+  // After a failover, the target is the primary. During a failback, the target is the original of the source.
+  const whileCopying = (work: () => Promise<unknown>) => async (): Promise<void> => {
+    const { phase, reverses } = await state.read(target);
+    if (phase === 'running' && reverses === undefined) await work();
+  };
+  const syncConfigs = whileCopying(async () => configs.apply(await configs.changesOf(sync.copied)));
+  const syncAcls = whileCopying(() => configs.syncAcls());
+
   void checkWorkerCluster(own, target);
   const intervalMs = intervalMsOf(settings, 'refresh.topics');
   let rounds: Promise<unknown> | undefined;
@@ -42,10 +53,8 @@ export async function* sourceTasks(context: Context, maxTasks: number): AsyncGen
       find: () => sync.refresh(),
     })) {
       rounds ??= Promise.all([
-        repeat(own, intervalMsOf(settings, 'sync.topic.configs'), 'cannot sync configurations', () =>
-          sync.syncConfigs(),
-        ),
-        repeat(own, intervalMsOf(settings, 'sync.topic.acls'), ACLS_FAILED, () => sync.syncAcls()),
+        repeat(own, intervalMsOf(settings, 'sync.topic.configs'), 'cannot sync configurations', syncConfigs),
+        repeat(own, intervalMsOf(settings, 'sync.topic.acls'), ACLS_FAILED, syncAcls),
       ]);
       yield tasks;
     }
@@ -62,23 +71,21 @@ class TopicSync {
   readonly #target: Admin;
   readonly #policy: ReplicationPolicy;
   readonly #classify: (topic: string) => TopicDecision;
-  readonly #rules: ConfigRules;
+  readonly #configs: ConfigSync;
   readonly #limits: { readonly signal: AbortSignal };
   /** The source topics whose remote topic exists. */
-  #copied: readonly string[] = [];
+  copied: readonly string[] = [];
   #excluded = new Map<string, TopicDecision>();
   #uncopiedCount = 0;
 
-  constructor(context: Context, source: Admin, target: Admin) {
+  constructor(context: Context, source: Admin, target: Admin, configs: ConfigSync) {
     const { settings, signal, metrics } = context;
     this.#context = context;
     this.#source = source;
     this.#target = target;
     this.#policy = createReplicationPolicy(settings);
     this.#classify = createTopicClassifier(settings);
-
-    const isExcluded = createFilter(settings['config.properties.exclude']);
-    this.#rules = { isExcluded, usesSourceDefaults: settings['use.defaults.from'] === 'source' };
+    this.#configs = configs;
     this.#limits = { signal };
     const prefix = 'kafka_connect_mirror_source_connector';
     metrics.gauge(
@@ -117,7 +124,7 @@ class TopicSync {
       topics.filter((topic) => countOf(topic) > 0 && countOf(topic) < topic.partitions.length),
       counts,
     );
-    this.#copied = topics.filter((topic) => countOf(topic) > 0).map(({ name }) => name);
+    this.copied = topics.filter((topic) => countOf(topic) > 0).map(({ name }) => name);
 
     const names = topics.flatMap((topic) =>
       topic.partitions
@@ -129,41 +136,6 @@ class TopicSync {
     const reason = `These topics are not replicated, because the target does not create them or their partitions: ${uncopied.map(({ name }) => name).join(', ')}. The log has its error.`;
     this.#context.reportStall('remote-topics', uncopied.length > 0 ? reason : undefined, 'FAILED');
     return { names, isComplete: this.#uncopiedCount === 0 };
-  }
-
-  async syncConfigs(): Promise<void> {
-    const topics = this.#copied;
-    const originals = await this.#fetchConfigs(this.#source, topics);
-    const copies = await this.#fetchConfigs(
-      this.#target,
-      topics.map((topic) => this.#policy.remote(topic)),
-    );
-    const changes = [...originals].flatMap(([topic, configs]) => {
-      const name = this.#policy.remote(topic);
-      const change = configChange(configs, copies.get(name) ?? [], this.#rules);
-      return change === undefined ? [] : [{ type: 'TOPIC' as const, name, ...change }];
-    });
-    if (changes.length === 0) return;
-    await this.#target.alterConfigs(changes, this.#limits);
-    this.#context.logger.info(
-      { topics: changes.map(({ name }) => name) },
-      'changed the configurations of remote topics',
-    );
-  }
-
-  /** Creates the ACLs that the remote topics lack. A source cluster without an authorizer counts as having no ACLs. */
-  async syncAcls(): Promise<void> {
-    const filter = { resourceType: 'TOPIC', patternType: 'LITERAL', ...this.#limits } as const;
-    const originals = await this.#source.describeAcls(filter).catch((error: unknown) => {
-      if (hasCode(error, 'SECURITY_DISABLED')) return [];
-      throw error;
-    });
-    const remoteOf = (topic: string) => (this.#classify(topic) === 'copied' ? this.#policy.remote(topic) : undefined);
-    if (missingAcls(originals, [], remoteOf).length === 0) return;
-    const missing = missingAcls(originals, await this.#target.describeAcls(filter), remoteOf);
-    if (missing.length === 0) return;
-    await this.#target.createAcls(missing, this.#limits);
-    this.#context.logger.info({ count: missing.length }, 'synced ACLs');
   }
 
   /**
@@ -206,25 +178,11 @@ class TopicSync {
     });
   }
 
-  async #fetchConfigs(admin: Admin, topics: readonly string[]): Promise<Map<string, readonly ConfigEntry[]>> {
-    const call = admin.describeConfigs(
-      topics.map((name) => ({ type: 'TOPIC' as const, name })),
-      this.#limits,
-    );
-    const found = await collectResults(call, (error) =>
-      warn(this.#context, 'cannot read the configuration of a topic', error),
-    );
-    return new Map(found.map(({ name, configs }) => [name, configs]));
-  }
-
   /** Creates remote topics, and adds their partition counts to `counts`. */
   async #create(topics: readonly TopicDescription[], counts: Map<string, number>): Promise<void> {
     if (topics.length === 0) return;
     const { settings, logger } = this.#context;
-    const originals = await this.#fetchConfigs(
-      this.#source,
-      topics.map(({ name }) => name),
-    );
+    const initial = await this.#configs.initialOf(topics.map(({ name }) => name));
     const replicas =
       settings['replication.factor'] ??
       Math.min(DEFAULT_REPLICAS, (await this.#target.describeCluster(this.#limits)).nodes.length);
@@ -232,12 +190,12 @@ class TopicSync {
     // Skip topics whose configuration could not be read. With default settings, the remote topic of a compacted topic
     // would lose records to retention.
     const wanted = topics
-      .filter(({ name }) => originals.has(name))
+      .filter(({ name }) => initial.has(name))
       .map(({ name, partitions }) => ({
         name: this.#policy.remote(name),
         partitions: partitions.length,
         replicationFactor: replicas > 0 ? replicas : undefined,
-        configs: initialConfigs(originals.get(name)!, this.#rules),
+        configs: initial.get(name)!,
       }));
 
     const what =

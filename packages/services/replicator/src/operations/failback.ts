@@ -22,6 +22,7 @@ import { type FlowClients, openFlow } from '../flow-clients.ts';
 import { FlowReader } from '../flow-reader.ts';
 import { reverseOptions } from '../opposite-flow.ts';
 import { Replicator } from '../replicator.ts';
+import { compareBeforeFailback } from './configurations.ts';
 import { type FailoverReport, type OperationOptions, reportOf, switchOver, waitsOf } from './failover.ts';
 
 const keepsName = ({ topic, remote }: PartitionSnapshot): boolean => topic === remote.topic;
@@ -161,7 +162,7 @@ export async function failback(options: OperationOptions): Promise<FailoverRepor
   const isResumed = back.state.reverses === forward.state.timestamp;
   const stranded = (isResumed && back.state.stranded) || (await findStranded(clients, forward, back));
   const obstacles = isResumed ? [] : await findObstacles(clients, forward, back);
-  const notes = [...obstacles, ...strandedNotes(clients, stranded)];
+  const notes = [...obstacles, ...strandedNotes(clients, stranded), ...(await compareBeforeFailback(clients, forward))];
 
   let report = reportOf(reader.clients, back, []);
   if (options.isDryRun) {

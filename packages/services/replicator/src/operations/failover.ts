@@ -34,6 +34,7 @@ import { findFirstRecords } from '../first-records.ts';
 import { type FlowClients, type FlowOptions, openFlow } from '../flow-clients.ts';
 import { FlowReader } from '../flow-reader.ts';
 import { readReturned } from '../opposite-flow.ts';
+import { syncBeforeFailover } from './configurations.ts';
 import { openTransactions, type TopicStatus, topicStatuses } from './status.ts';
 
 export interface OperationOptions extends FlowOptions {
@@ -93,6 +94,8 @@ export interface Switch {
   readonly opposite: readonly PartitionSnapshot[];
   /** Called in each round. Returns further reasons to wait. */
   readonly onRound: (snapshot: FlowSnapshot, isBehind: boolean) => Promise<string[]>;
+  /** Called once the flow has stopped, before the groups move. Returns notes for the report. */
+  readonly onStopped?: (snapshot: FlowSnapshot) => Promise<string[]>;
 }
 
 /** Returns the last snapshot, once the flow is stopped and the source has been quiet before and after that. */
@@ -170,6 +173,7 @@ export async function switchOver(options: OperationOptions, given: Switch): Prom
   const { context, target } = clients;
   let snapshot = await stopWhenQuiet(options, given);
   if (await completeMap(clients, snapshot)) snapshot = await reader.read();
+  const notes = (await given.onStopped?.(snapshot)) ?? [];
 
   const groups = planGroups(snapshot, opposite);
   for (const group of groups.filter(({ state }) => state !== 'moved')) {
@@ -186,7 +190,7 @@ export async function switchOver(options: OperationOptions, given: Switch): Prom
     timestamp: context.clock.nowMs(),
     reverses,
   });
-  return { ...reportOf(clients, snapshot, groups), isDone: true };
+  return { ...reportOf(clients, snapshot, groups), isDone: true, notes };
 }
 
 /**
@@ -221,12 +225,13 @@ export async function failover(options: OperationOptions): Promise<FailoverRepor
       )),
       ...waitsOf(clients, snapshot, groups),
     ];
-    return { ...reportOf(clients, snapshot, groups), waits };
+    return { ...reportOf(clients, snapshot, groups), waits, notes: await syncBeforeFailover(clients, snapshot, true) };
   }
 
   if (sourceError !== undefined && !options.isForced)
     throw new StateError(
       `${clients.flow.source} does not respond: ${sourceError}. To fail over without it, add --force. The records that are not replicated then stay behind.`,
     );
-  return await switchOver(options, { reader, opposite, onRound });
+  const onStopped = (last: FlowSnapshot) => syncBeforeFailover(clients, last, false);
+  return await switchOver(options, { reader, opposite, onRound, onStopped });
 }
