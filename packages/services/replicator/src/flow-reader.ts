@@ -56,6 +56,8 @@ async function readLogs(admin: Admin, isTopic: (name: string) => boolean, signal
 
 export class FlowReader implements AsyncDisposable {
   readonly clients: FlowClients;
+  /** If it is set, the source counts as unavailable for this reason, and no time is spent on asking it. */
+  knownSourceError: string | undefined;
   readonly #state: FlowStateReader;
   readonly #map: MapReader;
   readonly #followers: readonly TopicFollower[];
@@ -102,13 +104,13 @@ export class FlowReader implements AsyncDisposable {
     const { signal } = context;
     const problems: string[] = [];
 
-    let sourceError: string | undefined;
-    const ofSource = await Promise.all([readLogs(source, isTopic, signal), this.#readGroups(source, problems)]).catch(
-      (error: unknown) => {
+    let sourceError = this.knownSourceError;
+    const readSource = () =>
+      Promise.all([readLogs(source, isTopic, signal), this.#readGroups(source, problems)]).catch((error: unknown) => {
         if (!(error instanceof KafkaError && error.retriable)) throw error;
         sourceError = error.message;
-      },
-    );
+      });
+    const ofSource = sourceError === undefined ? await readSource() : undefined;
 
     const state = await this.#state.read(target);
     await this.#map.catchUp({ source: ofSource ? source : undefined, target });

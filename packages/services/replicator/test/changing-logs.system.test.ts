@@ -4,7 +4,7 @@ import { type TestContext, test } from 'node:test';
 import type { Properties } from '@skarab/connector';
 import { startCluster } from '@skarab/testing';
 import { eventually } from '../../../../tests/harness/eventually.ts';
-import { Replicator, readStatus, recopy, verify } from '../src/index.ts';
+import { failover, Replicator, readStatus, recopy, verify } from '../src/index.ts';
 import {
   commit,
   EACH_SECOND,
@@ -230,4 +230,24 @@ test('a partition whose copy has no leader stops no other, even if it has filled
   await copied('A.u', ['other']);
   await cluster.start(third);
   await copied('A.t', ['first', ...large]);
+});
+
+test('a recopy keeps records that only the copy has, and a failover skips none that only the source has', async (t) => {
+  const { a, b, properties, copied, continuesAt, problems, start } = await setUp(t);
+  await produce(a, 't', numbers(0, 5));
+  await commit(a, 'g', 't', 2);
+  await using _ = await start();
+  await continuesAt('2');
+  await produce(b, 'A.t', ['early']);
+  await produce(a, 't', numbers(5, 8));
+  await copied([...numbers(0, 5), 'early', ...numbers(5, 8)]);
+  await eventually(async () =>
+    assert.match((await recopy({ properties, isDryRun: true }, ['t'])).notes.join(), /may not have written/),
+  );
+
+  await b.admin.deleteRecords({ topic: 'A.t', partition: 0, before: 2 });
+  assert.equal(await problems(), '');
+  await b.admin.deleteRecords({ topic: 'A.t', partition: 0, before: 3 });
+  assert.match(await problems(), /would skip records that the target has deleted: g\./);
+  await assert.rejects(failover({ properties }), /would skip records.*--force/);
 });

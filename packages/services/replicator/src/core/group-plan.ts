@@ -7,7 +7,7 @@
  * over at offset 60 of 100 and has read nothing since returns to 60 by the opposite map alone.
  */
 import { type GroupOffset, type GroupOffsets, isValid, nameOf, replaces } from '@skarab/connect-mirror/flow';
-import type { FlowSnapshot, GroupSnapshot, PartitionSnapshot } from './flow-snapshot.ts';
+import { type FlowSnapshot, type GroupSnapshot, listSome, type PartitionSnapshot } from './flow-snapshot.ts';
 
 export interface PlannedOffset extends GroupOffset {
   /** The group's present offset in the target, or null. */
@@ -22,10 +22,11 @@ export interface GroupPlan extends GroupOffsets {
    * - `active`: the same, but it has members in the source.
    * - `ahead`: it has read records that are not replicated yet, and would read them again.
    * - `untranslated`: an offset has no translation, so the group would start at the beginning of that partition.
+   * - `skips`: the copy has lost records at its start that the group has not read, and that the source still has.
    * - `moved`: it has members in the target, and is left alone.
    * - `checkpoint`: the source does not respond, so the group continues at its last checkpoints.
    */
-  readonly state: 'ready' | 'active' | 'ahead' | 'untranslated' | 'moved' | 'checkpoint';
+  readonly state: 'ready' | 'active' | 'ahead' | 'untranslated' | 'skips' | 'moved' | 'checkpoint';
 }
 
 type Lookup = ReadonlyMap<string, PartitionSnapshot>;
@@ -58,7 +59,7 @@ function planFromSource(
   backward: Lookup,
 ): GroupPlan {
   const present = offsetsOf(inTarget);
-  let [isAhead, isUntranslated] = [false, false];
+  let [isAhead, isUntranslated, isSkipping] = [false, false, false];
 
   const offsets = committed.flatMap((one): PlannedOffset[] => {
     const [copied, returned] = [forward.get(nameOf(one)), backward.get(nameOf(one))];
@@ -71,6 +72,9 @@ function planFromSource(
     isUntranslated ||= byMap === undefined && byOpposite === undefined && (log === undefined || log.start < log.end);
     isAhead ||= copied?.lag !== 0 && one.offset > (copied?.position ?? one.offset);
     if (log === undefined) return [];
+    const firstKept = copied?.ids && copied.map.runsOf(copied.ids)?.translateBack(log.start);
+    isSkipping ||=
+      (byMap ?? 0) < log.start && (firstKept ?? 0) > Math.max(one.offset, copied?.source?.start ?? Infinity);
     let offset = Math.min(Math.max(byMap ?? 0, byOpposite ?? 0, log.start), log.end);
 
     // Records that stayed behind at the last failover lie before those that came back, and the group has not read them.
@@ -92,7 +96,17 @@ function planFromSource(
   });
 
   const settled = isActive ? 'active' : 'ready';
-  return { groupId, isShareGroup, offsets, state: isUntranslated ? 'untranslated' : isAhead ? 'ahead' : settled };
+  const repeating = isUntranslated ? 'untranslated' : isAhead ? 'ahead' : undefined;
+  return { groupId, isShareGroup, offsets, state: isSkipping ? 'skips' : (repeating ?? settled) };
+}
+
+/** Returns a sentence for the groups that would skip records in a failover, or nothing if none would. */
+export function skipProblems(groups: readonly GroupPlan[]): string[] {
+  const names = groups.filter(({ state }) => state === 'skips').map(({ groupId }) => groupId);
+  if (names.length === 0) return [];
+  return [
+    `These groups would skip records that the target has deleted: ${listSome(names)}. Let them catch up, or run skarab replicate recopy for their topics.`,
+  ];
 }
 
 function planFromCheckpoints(

@@ -29,13 +29,13 @@ import {
   partitionProblems,
   sentenceFor,
 } from '../core/flow-snapshot.ts';
-import { type GroupPlan, planGroups } from '../core/group-plan.ts';
+import { type GroupPlan, planGroups, skipProblems } from '../core/group-plan.ts';
 import { findFirstRecords } from '../first-records.ts';
 import { type FlowClients, type FlowOptions, openFlow } from '../flow-clients.ts';
 import { FlowReader } from '../flow-reader.ts';
 import { readReturned } from '../opposite-flow.ts';
 import { syncBeforeFailover } from './configurations.ts';
-import { openTransactions, type TopicStatus, topicStatuses } from './status.ts';
+import { gapProblems, openTransactions, type TopicStatus, topicStatuses } from './status.ts';
 
 export interface OperationOptions extends FlowOptions {
   /** Only reports what would happen now. */
@@ -197,7 +197,8 @@ export async function switchOver(options: OperationOptions, given: Switch): Prom
  * Fails over from the source of a flow to its target.
  *
  * @throws ConfigError
- * @throws StateError if the source does not respond and `isForced` is not set, or after the timeout.
+ * @throws StateError if `isForced` is not set, and the source does not respond or a group would skip records; and after
+ * the timeout.
  * @throws ClientError
  */
 export async function failover(options: OperationOptions): Promise<FailoverReport> {
@@ -216,8 +217,14 @@ export async function failover(options: OperationOptions): Promise<FailoverRepor
   const opposite = await readReturned(options, clients, snapshot);
   const onRound = async ({ isRunning }: FlowSnapshot, isBehind: boolean): Promise<string[]> =>
     isBehind && !isRunning ? ['No replicator runs this flow. Start it.'] : [];
+  const groups = planGroups(snapshot, opposite);
+  const skips = skipProblems(groups);
+  const notesOf = async (last: FlowSnapshot): Promise<string[]> => [
+    ...gapProblems(last),
+    ...skips,
+    ...(await syncBeforeFailover(clients, last, options.isDryRun === true)),
+  ];
   if (options.isDryRun) {
-    const groups = planGroups(snapshot, opposite);
     const waits = [
       ...(await onRound(
         snapshot,
@@ -225,13 +232,15 @@ export async function failover(options: OperationOptions): Promise<FailoverRepor
       )),
       ...waitsOf(clients, snapshot, groups),
     ];
-    return { ...reportOf(clients, snapshot, groups), waits, notes: await syncBeforeFailover(clients, snapshot, true) };
+    return { ...reportOf(clients, snapshot, groups), waits, notes: await notesOf(snapshot) };
   }
 
   if (sourceError !== undefined && !options.isForced)
     throw new StateError(
       `${clients.flow.source} does not respond: ${sourceError}. To fail over without it, add --force. The records that are not replicated then stay behind.`,
     );
-  const onStopped = (last: FlowSnapshot) => syncBeforeFailover(clients, last, false);
-  return await switchOver(options, { reader, opposite, onRound, onStopped });
+  if (skips.length > 0 && !options.isForced)
+    throw new StateError(`${skips[0]} To fail over nevertheless, add --force.`);
+  reader.knownSourceError = sourceError;
+  return await switchOver(options, { reader, opposite, onRound, onStopped: notesOf });
 }

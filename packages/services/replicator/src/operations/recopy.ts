@@ -3,7 +3,7 @@
  * flow continue. The tasks see the new topic IDs, and so discard their positions and translations.
  */
 import { StateError, sleep } from '@skarab/base';
-import { hasCode, nameOf, writeFlowState } from '@skarab/connect-mirror/flow';
+import { downstreamEnd, hasCode, nameOf, writeFlowState } from '@skarab/connect-mirror/flow';
 import {
   copiedEndOf,
   type FlowSnapshot,
@@ -11,7 +11,7 @@ import {
   type PartitionSnapshot,
   sentenceFor,
 } from '../core/flow-snapshot.ts';
-import { findFirstRecords } from '../first-records.ts';
+import { findFirstRecords, type OffsetRange } from '../first-records.ts';
 import { type FlowClients, openFlow } from '../flow-clients.ts';
 import { FlowReader } from '../flow-reader.ts';
 import { type OperationOptions, QUIET_MS } from './failover.ts';
@@ -25,6 +25,40 @@ export interface RecopyReport {
   readonly notes: readonly string[];
 }
 
+/** A copy with more unmapped ranges than this counts as having unmapped records. */
+const MAX_RANGES = 20;
+
+/** Returns the ranges of a copy's offsets that are in no run of the map: between the runs, and after the last. */
+function unmappedRanges(one: PartitionSnapshot, { isRunning }: FlowSnapshot, isExactlyOnce: boolean): OffsetRange[] {
+  const runs = one.map.runsOf(one.ids!)?.toArray() ?? [];
+  // With exactly-once, a transaction marker follows each run.
+  const between = runs
+    .slice(1)
+    .map((run, index) => [downstreamEnd(runs[index]!), run.downstreamOffset] as const)
+    .filter(([start, end]) => end - start > Number(isExactlyOnce));
+  // While records are being replicated, the map is a moment behind the copy.
+  const tail = one.lag === 0 || !isRunning ? [[copiedEndOf(one) ?? 0, one.target!.stableEnd] as const] : [];
+  return [...tail, ...between]
+    .map(([start, end]) => ({ ...one.remote, start: Math.max(start, one.target!.start), end }))
+    .filter(({ start, end }) => start < end);
+}
+
+/** Returns the names of the remote partitions with records that the map lacks, or that cannot be read. */
+async function findUnmapped(
+  clients: FlowClients,
+  snapshot: FlowSnapshot,
+  copies: readonly PartitionSnapshot[],
+): Promise<Set<string>> {
+  const all = copies.map((one) => unmappedRanges(one, snapshot, clients.isExactlyOnce));
+  const found = new Set(all.flatMap((ranges) => ranges.slice(MAX_RANGES).map(nameOf)));
+  for (let index = 0; index < MAX_RANGES; index++) {
+    const next = all.flatMap((ranges) => ranges[index] ?? []).filter((range) => !found.has(nameOf(range)));
+    const firsts = await findFirstRecords(clients, 'target', next);
+    for (const name of next.map(nameOf)) if (firsts.get(name) !== null) found.add(name);
+  }
+  return found;
+}
+
 /** Returns the reasons to believe that the remote partitions have something that the source cannot replace. */
 async function findLosses(
   clients: FlowClients,
@@ -32,17 +66,7 @@ async function findLosses(
   partitions: readonly PartitionSnapshot[],
 ): Promise<string[]> {
   const copies = partitions.filter(({ target }) => target !== undefined && target.start < target.end);
-  const ranges = copies.map((one) => ({
-    ...one.remote,
-    start: Math.max(copiedEndOf(one) ?? 0, one.target!.start),
-    end: one.target!.stableEnd,
-  }));
-  // While records are being replicated, the map is a moment behind the copy.
-  const unmapped = await findFirstRecords(
-    clients,
-    'target',
-    ranges.filter((_, index) => copies[index]!.lag === 0 || !snapshot.isRunning),
-  );
+  const unmapped = await findUnmapped(clients, snapshot, copies);
   const isOlder = ({ ids, map, source, target }: PartitionSnapshot): boolean =>
     (map.translate(ids!, source!.start) ?? source!.start) > target!.start;
   const hasLost = (one: PartitionSnapshot): boolean =>
@@ -60,7 +84,7 @@ async function findLosses(
     ),
     ...sentenceFor(
       copies,
-      ({ remote }) => Boolean(unmapped.get(nameOf(remote))),
+      ({ remote }) => unmapped.has(nameOf(remote)),
       (names) => `The copies of ${names} have records that the flow may not have written.`,
     ),
     ...(readers.length > 0

@@ -1,7 +1,7 @@
 /** `skarab replicate status`: the lag of each flow, and which groups are ready to fail over. */
 import { describeGap, type FlowState } from '@skarab/connect-mirror/flow';
 import { type FlowSnapshot, type PartitionSnapshot, partitionProblems, sentenceFor } from '../core/flow-snapshot.ts';
-import { type GroupPlan, planGroups } from '../core/group-plan.ts';
+import { type GroupPlan, planGroups, skipProblems } from '../core/group-plan.ts';
 import { type FlowOptions, selectFlows } from '../flow-clients.ts';
 import { FlowReader } from '../flow-reader.ts';
 import { readReturned } from '../opposite-flow.ts';
@@ -48,8 +48,11 @@ export const openTransactions = ({ partitions }: FlowSnapshot): string[] =>
     (names) => `Records wait behind an open transaction in ${names}.`,
   );
 
+export const gapProblems = ({ gaps }: FlowSnapshot): string[] =>
+  gaps.map((gap) => `There is a gap: ${describeGap(gap)}.`);
+
 function problemsOf(snapshot: FlowSnapshot): string[] {
-  const { state, isRunning, partitions, sourceError, problems, gaps } = snapshot;
+  const { state, isRunning, partitions, sourceError, problems } = snapshot;
   const ofPhase = PHASE_PROBLEMS[state.phase];
   const ofProcess =
     partitions.length === 0 && sourceError === undefined
@@ -59,7 +62,7 @@ function problemsOf(snapshot: FlowSnapshot): string[] {
     ...(ofPhase !== undefined ? [ofPhase] : isRunning ? [] : [ofProcess]),
     ...partitionProblems(snapshot),
     ...problems,
-    ...gaps.map((gap) => `There is a gap: ${describeGap(gap)}.`),
+    ...gapProblems(snapshot),
   ];
 }
 
@@ -74,12 +77,13 @@ export function readStatus(options: FlowOptions): Promise<FlowStatus[]> {
     selectFlows(options).map(async ({ open }) => {
       await using reader = new FlowReader(open());
       const snapshot = await reader.read();
+      const groups = planGroups(snapshot, await readReturned(options, reader.clients, snapshot));
       return {
         flow: reader.clients.name,
         phase: snapshot.state.phase,
         topics: topicStatuses(snapshot.partitions),
-        groups: planGroups(snapshot, await readReturned(options, reader.clients, snapshot)),
-        problems: problemsOf(snapshot),
+        groups,
+        problems: [...problemsOf(snapshot), ...(snapshot.state.phase === 'failedOver' ? [] : skipProblems(groups))],
       };
     }),
   );
