@@ -21,6 +21,8 @@ export interface FlowState {
   readonly reverses?: number | undefined;
   /** The records in the target that the opposite flow had not replicated at its failover. */
   readonly stranded?: OffsetRanges | undefined;
+  /** The IDs of the copies that a failback has left without some of the source's records. A recopy replaces them. */
+  readonly incomplete?: readonly string[] | undefined;
   /** While recopying: the ID that each remote topic had before, or null if it did not exist. */
   readonly replaced?: Readonly<Record<string, string | null>> | undefined;
 }

@@ -1,6 +1,6 @@
 /** Reads snapshots of a flow from both clusters. It writes nothing, and needs no running replicator. */
 import { Buffer } from 'node:buffer';
-import { KafkaError, type Uuid, ZERO_UUID } from '@skarab/base';
+import { KafkaError, StateError, type Uuid, ZERO_UUID } from '@skarab/base';
 import type { Admin, TopicPartition } from '@skarab/client';
 import {
   CheckpointStore,
@@ -11,6 +11,7 @@ import {
   fetchGroupOffsets,
   fetchOffsets,
   type Gap,
+  hasCode,
   isActiveState,
   listGroups,
   MapReader,
@@ -21,7 +22,13 @@ import {
   TopicFollower,
   upstreamEnd,
 } from '@skarab/connect-mirror/flow';
-import type { FlowSnapshot, GroupSnapshot, PartitionLog, PartitionSnapshot } from './core/flow-snapshot.ts';
+import {
+  type FlowSnapshot,
+  type GroupSnapshot,
+  listSome,
+  type PartitionLog,
+  type PartitionSnapshot,
+} from './core/flow-snapshot.ts';
 import { findFirstRecords } from './first-records.ts';
 import type { FlowClients } from './flow-clients.ts';
 
@@ -115,7 +122,7 @@ export class FlowReader implements AsyncDisposable {
     const state = await this.#state.read(target);
     await this.#map.catchUp({ source: ofSource ? source : undefined, target });
     for (const follower of this.#followers) await follower.catchUp(target);
-    const partitions = await this.#readPartitions(ofSource?.[0]);
+    const partitions = await this.#readPartitions(ofSource?.[0], problems);
 
     const hasWorker = (await target.listGroups({ signal })).some(
       ({ groupId, state }) => groupId === worker['group.id'] && isActiveState(state),
@@ -131,6 +138,7 @@ export class FlowReader implements AsyncDisposable {
       state,
       sourceError,
       partitions,
+      hiddenTopics: ofSource ? await this.#findHidden(partitions) : [],
       sourceGroups: ofSource?.[1] ?? [],
       targetGroups: await this.#readGroups(target, problems),
       checkpoints: this.#checkpoints,
@@ -158,24 +166,47 @@ export class FlowReader implements AsyncDisposable {
       });
   }
 
+  /** A list of topics leaves out hidden topics just as deleted ones. Only a request by name tells them apart. */
+  async #findHidden(listed: readonly TopicPartition[]): Promise<string[]> {
+    const { source, context, isTopic } = this.clients;
+    const replicated = new Set(this.#positions.values().map(({ topic }) => topic));
+    const absent = [...replicated.difference(new Set(listed.map(({ topic }) => topic)))].filter(isTopic);
+    const errors = await Promise.all(
+      absent.map((topic) => source.describeTopics(topic, { signal: context.signal }).catch((error: unknown) => error)),
+    );
+    return absent.filter((_, index) => hasCode(errors[index], 'TOPIC_AUTHORIZATION_FAILED'));
+  }
+
   /** A group that cannot be read is an error, because a failover would leave it out without notice. */
   async #readGroups(admin: Admin, problems: string[]): Promise<GroupSnapshot[]> {
     const { signal } = this.clients.context;
     const listed = (await listGroups(admin, signal)).filter(({ groupId }) => this.clients.isGroup(groupId));
     const active = new Set(listed.filter(({ isActive }) => isActive).map(({ groupId }) => groupId));
     const groups = await fetchGroupOffsets(admin, listed, signal, (error) => {
+      if (error.code === 'GROUP_AUTHORIZATION_FAILED')
+        throw new StateError(`${error.message}. Grant DESCRIBE on the group, or add it to groups.exclude.`, {
+          cause: error,
+        });
       if (error.code !== 'GROUP_ID_NOT_FOUND') throw error;
       problems.push(`A group was deleted while it was read: ${error.message}`);
     });
     return groups.map((group) => ({ ...group, isActive: active.has(group.groupId) }));
   }
 
-  async #readPartitions(sources: Logs | undefined): Promise<PartitionSnapshot[]> {
+  async #readPartitions(sources: Logs | undefined, problems: string[]): Promise<PartitionSnapshot[]> {
     const { target, context, policy, isTopic } = this.clients;
     const remembered = [...this.#positions.values(), ...this.#map.map.partitions].filter(({ topic }) => isTopic(topic));
     const known = sources ?? new Map(remembered.map((one) => [nameOf(one), one]));
     const remoteTopics = new Set([...known.values()].map(({ topic }) => policy.remote(topic)));
     const targets = await readLogs(target, (name) => remoteTopics.has(name), context.signal);
+    const remotes = new Set(
+      known.values().map(({ topic, partition }) => nameOf({ topic: policy.remote(topic), partition })),
+    );
+    const larger = new Set([...targets].flatMap(([name, { topic }]) => (sources && !remotes.has(name) ? topic : [])));
+    if (larger.size > 0)
+      problems.push(
+        `These copies have more partitions than their sources, so keys map differently: ${listSome([...larger])}.`,
+      );
 
     const partitions = [...known].map(([name, { topic, partition }]) => {
       const remote = { topic: policy.remote(topic), partition };

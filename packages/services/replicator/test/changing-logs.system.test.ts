@@ -251,3 +251,27 @@ test('a recopy keeps records that only the copy has, and a failover skips none t
   assert.match(await problems(), /would skip records that the target has deleted: g\./);
   await assert.rejects(failover({ properties }), /would skip records.*--force/);
 });
+
+test('the status names a topic that ACLs now hide, and a copy with too many partitions until its recopy', async (t) => {
+  const config = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': true,
+  };
+  const [a, b] = await Promise.all([startSide(t, { topics: ['t', 'hidden'], config }), startSide(t)]);
+  const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers, {
+    ...EACH_SECOND,
+    'offset.flush.interval.ms': '100',
+  });
+  const shows = (pattern: RegExp) =>
+    eventually(async () => assert.match((await readStatus({ properties }))[0]!.problems.join(), pattern));
+  await b.admin.createTopics({ name: 'A.t', partitions: 3 });
+  await produce(a, 'hidden', ['0']);
+  await using _ = await Replicator.start({ properties });
+  await shows(/^These copies have more partitions.*: A\.t\.$/);
+  await recopy({ properties }, ['t']);
+  await shows(/^$/);
+
+  const denial = { principal: 'User:ANONYMOUS', host: '*', operation: 'ALL', permissionType: 'DENY' } as const;
+  await a.admin.createAcls({ resourceType: 'TOPIC', resourceName: 'hidden', patternType: 'LITERAL', ...denial });
+  await shows(/hide the topics hidden/);
+});

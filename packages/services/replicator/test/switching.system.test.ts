@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
 import type { Properties } from '@skarab/connector';
 import { eventually } from '../../../../tests/harness/eventually.ts';
-import { failback, failover, Replicator, readStatus } from '../src/index.ts';
+import { failback, failover, Replicator, readStatus, recopy } from '../src/index.ts';
 import { drillTwice, SAME_NAMES } from './drill.ts';
 import {
   commit,
@@ -77,6 +77,21 @@ describe('switching', { concurrency: true }, () => {
     await retain(b, '3600000');
     assert.match((await failback({ properties })).notes.join(), /differ: retention.ms of t/);
     assert.equal(await retentionOf(a), '-1');
+  });
+
+  test('a copy that was deleted during a failover needs attention until its recopy', async (t) => {
+    const { a, b, properties } = await setUp(t, SAME_NAMES);
+    const problems = async () => (await readStatus({ properties }))[0]!.problems.join();
+    await produce(a, 't', numbers(0, 5));
+    await using _ = await Replicator.start({ properties });
+    await failover({ properties });
+    await b.admin.deleteTopics('t');
+    await eventually(async () => assert.deepEqual(await valuesIn(b, 't'), []));
+
+    await failback({ properties, isForced: true });
+    assert.match(await problems(), /recopy for: t/);
+    await recopy({ properties }, ['t']);
+    await eventually(async () => assert.deepEqual([await valuesIn(b, 't'), await problems()], [numbers(0, 5), '']));
   });
 
   test('a share group that has acknowledged everything gets nothing again', async (t) => {

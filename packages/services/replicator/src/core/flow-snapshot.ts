@@ -45,6 +45,8 @@ export interface FlowSnapshot {
   /** Why the source cluster cannot be read, or undefined if it can. */
   readonly sourceError: string | undefined;
   readonly partitions: readonly PartitionSnapshot[];
+  /** The topics that the flow has replicated, but that its user may no longer describe in the source. */
+  readonly hiddenTopics: readonly string[];
   readonly sourceGroups: readonly GroupSnapshot[];
   readonly targetGroups: readonly GroupSnapshot[];
   readonly checkpoints: CheckpointStore;
@@ -62,6 +64,9 @@ export function copiedEndOf({ ids, map }: PartitionSnapshot): number | undefined
   return last && downstreamEnd(last);
 }
 
+export const isIncomplete = ({ state }: FlowSnapshot, { target }: PartitionSnapshot): boolean =>
+  target !== undefined && state.incomplete?.includes(target.topicId) === true;
+
 /** Names up to five items, and counts the others. */
 export function listSome(names: readonly string[]): string {
   return names.slice(0, 5).join(', ') + (names.length > 5 ? ` and ${names.length - 5} more` : '');
@@ -78,9 +83,11 @@ export function sentenceFor(
 }
 
 /** Returns the partitions' problems that make a lag unknown, or hide records from the flow. */
-export function partitionProblems({ partitions, sourceError }: FlowSnapshot): string[] {
+export function partitionProblems({ partitions, hiddenTopics, sourceError }: FlowSnapshot): string[] {
   if (sourceError !== undefined) return [`The source does not respond: ${sourceError}`];
+  const advice = 'Grant DESCRIBE and READ again, or add them to topics.exclude.';
   return [
+    ...(hiddenTopics.length > 0 ? [`The ACLs of the source hide the topics ${listSome(hiddenTopics)}. ${advice}`] : []),
     ...sentenceFor(
       partitions,
       ({ source }) => source === undefined,

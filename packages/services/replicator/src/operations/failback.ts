@@ -10,6 +10,7 @@ import { nameOf, type OffsetRanges, writeFlowState } from '@skarab/connect-mirro
 import {
   copiedEndOf,
   type FlowSnapshot,
+  isIncomplete,
   listSome,
   type PartitionSnapshot,
   partitionProblems,
@@ -96,7 +97,7 @@ function strandedNotes({ flow }: FlowClients, stranded: OffsetRanges): string[] 
   const ranges = Object.entries(stranded).map(([name, [start, end]]) => `${name} from ${start} to ${end - 1}`);
   if (ranges.length === 0) return [];
   return [
-    `These offsets were not replicated before the failover, and exist only in ${flow.source}: ${listSome(ranges)}. Groups read them after the failback, and then again what came from ${flow.target}. Afterwards, run skarab replicate recopy for their topics.`,
+    `These offsets exist only in ${flow.source}: ${listSome(ranges)}. Groups read them after the failback, and then again what came from ${flow.target}. Afterwards, run skarab replicate recopy for the topics that skarab replicate status names.`,
   ];
 }
 
@@ -189,6 +190,8 @@ export async function failback(options: OperationOptions): Promise<FailoverRepor
     report = await switchOver({ ...options, isForced: false }, { reader, opposite: forward.partitions, onRound });
   }
 
-  await writeFlowState(clients.context, clients.target, { phase: 'running', timestamp: clock.nowMs() });
+  const lacking = forward.partitions.filter((one) => nameOf(one) in stranded || isIncomplete(forward, one));
+  const incomplete = [...new Set(lacking.flatMap(({ target }) => target?.topicId ?? []))];
+  await writeFlowState(clients.context, clients.target, { phase: 'running', timestamp: clock.nowMs(), incomplete });
   return { ...report, isDone: true, notes };
 }

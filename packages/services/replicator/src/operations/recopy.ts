@@ -95,8 +95,13 @@ async function findLosses(
   ];
 }
 
-/** Deletes a remote topic unless that has happened, and creates it again with the same replicas and configurations. */
-async function replace({ target, context }: FlowClients, name: string, formerId: string | null): Promise<void> {
+/** Deletes a remote topic unless that has happened, and creates it again with the same replicas and configurations, and with the `count` partitions of its source. */
+async function replace(
+  { target, context }: FlowClients,
+  name: string,
+  formerId: string | null,
+  count: number,
+): Promise<void> {
   const { signal } = context;
   const present = (await target.listTopics({ signal })).find((topic) => topic.name === name);
   if (present === undefined || present.topicId !== formerId) return;
@@ -109,7 +114,12 @@ async function replace({ target, context }: FlowClients, name: string, formerId:
     own.filter(({ name }) => !name.endsWith('.throttled.replicas')).map(({ name, value }) => [name, value ?? '']),
   );
   await target.deleteTopics({ topicId: present.topicId }, { signal });
-  const topic = { name, partitions: partitions.length, replicationFactor: partitions[0]!.replicas.length, configs };
+  const topic = {
+    name,
+    partitions: count || partitions.length,
+    replicationFactor: partitions[0]!.replicas.length,
+    configs,
+  };
   await target.createTopics(topic, { signal }).catch((error: unknown) => {
     // The source connector may have been faster.
     if (!hasCode(error, 'TOPIC_ALREADY_EXISTS')) throw error;
@@ -170,13 +180,15 @@ export async function recopy(options: OperationOptions, topics: readonly string[
   const ids = new Map(
     (await target.listTopics({ signal: context.signal })).map(({ name, topicId }) => [name, topicId]),
   );
+  const { incomplete } = state;
   const replaced = {
     ...Object.fromEntries([...byRemote.keys()].map((name) => [name, ids.get(name) ?? null])),
     ...begun,
   };
-  await writeFlowState(context, target, { phase: 'recopying', timestamp: context.clock.nowMs(), replaced });
+  await writeFlowState(context, target, { phase: 'recopying', timestamp: context.clock.nowMs(), incomplete, replaced });
   await sleep(context.clock, QUIET_MS, context.signal);
-  for (const [name, formerId] of Object.entries(replaced)) await replace(clients, name, formerId);
-  await writeFlowState(context, target, { phase: 'running', timestamp: context.clock.nowMs() });
+  for (const [name, formerId] of Object.entries(replaced))
+    await replace(clients, name, formerId, snapshot.partitions.filter(({ remote }) => remote.topic === name).length);
+  await writeFlowState(context, target, { phase: 'running', timestamp: context.clock.nowMs(), incomplete });
   return report;
 }

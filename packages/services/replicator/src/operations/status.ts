@@ -1,6 +1,12 @@
 /** `skarab replicate status`: the lag of each flow, and which groups are ready to fail over. */
 import { describeGap, type FlowState } from '@skarab/connect-mirror/flow';
-import { type FlowSnapshot, type PartitionSnapshot, partitionProblems, sentenceFor } from '../core/flow-snapshot.ts';
+import {
+  type FlowSnapshot,
+  isIncomplete,
+  type PartitionSnapshot,
+  partitionProblems,
+  sentenceFor,
+} from '../core/flow-snapshot.ts';
 import { type GroupPlan, planGroups, skipProblems } from '../core/group-plan.ts';
 import { type FlowOptions, selectFlows } from '../flow-clients.ts';
 import { FlowReader } from '../flow-reader.ts';
@@ -48,8 +54,14 @@ export const openTransactions = ({ partitions }: FlowSnapshot): string[] =>
     (names) => `Records wait behind an open transaction in ${names}.`,
   );
 
-export const gapProblems = ({ gaps }: FlowSnapshot): string[] =>
-  gaps.map((gap) => `There is a gap: ${describeGap(gap)}.`);
+export function gapProblems(snapshot: FlowSnapshot): string[] {
+  const topics = new Set(snapshot.partitions.filter((one) => isIncomplete(snapshot, one)).map(({ topic }) => topic));
+  const advice = `Run skarab replicate recopy for: ${[...topics].join(' ')}`;
+  return [
+    ...snapshot.gaps.map((gap) => `There is a gap: ${describeGap(gap)}.`),
+    ...(topics.size > 0 ? [`Since the failback, some copies lack records. ${advice}`] : []),
+  ];
+}
 
 function problemsOf(snapshot: FlowSnapshot): string[] {
   const { state, isRunning, partitions, sourceError, problems } = snapshot;
