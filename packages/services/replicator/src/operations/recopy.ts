@@ -95,7 +95,10 @@ async function findLosses(
   ];
 }
 
-/** Deletes a remote topic unless that has happened, and creates it again with the same replicas and configurations, and with the `count` partitions of its source. */
+/**
+ * Deletes a remote topic unless that has happened, and creates it again with the same replicas and configurations, and
+ * with the `count` partitions of its source.
+ */
 async function replace(
   { target, context }: FlowClients,
   name: string,
