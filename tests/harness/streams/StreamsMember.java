@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.CloseOptions;
@@ -91,6 +92,7 @@ public class StreamsMember {
       case "map" -> texts(app, input).mapValues(value -> value.toUpperCase()).to(output, Produced.with(TEXT, TEXT));
       case "count" -> texts(app, input).groupByKey().count(store("counts", LONG)).toStream().to(output, Produced.with(TEXT, LONG));
       case "table" -> app.table(input, Consumed.with(TEXT, TEXT), store("values", TEXT));
+      case "long-tail" -> texts(app, input).mapValues(StreamsMember::afterLongTail).to(output, Produced.with(TEXT, TEXT));
       case "slow" -> texts(app, input).mapValues(StreamsMember::afterTenMs).to(output, Produced.with(TEXT, TEXT));
       case "q0" -> bids(app, input).to(output, Produced.with(TEXT, BID));
       case "q3" -> localItems(app, input, output);
@@ -164,6 +166,17 @@ public class StreamsMember {
 
   static <V, S extends StateStore> Materialized<String, V, S> store(String name, Serde<V> value) {
     return Materialized.<String, V, S>as(name).withKeySerde(TEXT).withValueSerde(value);
+  }
+
+  static final AtomicLong CALLS = new AtomicLong();
+
+  static String afterLongTail(String value) {
+    try {
+      Thread.sleep(CALLS.incrementAndGet() % 1000 == 0 ? 1000 : 20);
+    } catch (InterruptedException error) {
+      throw new IllegalStateException(error);
+    }
+    return value;
   }
 
   static String afterTenMs(String value) {

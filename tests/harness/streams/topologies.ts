@@ -60,6 +60,13 @@ const TOPOLOGIES: Record<string, (app: Topology, input: string, output: string) 
       .stream(texts(input))
       .mapAsync((value) => sleep(10, value), { concurrency: 64 })
       .to(texts(output)),
+  'long-tail'(app, input, output) {
+    let calls = 0;
+    app
+      .stream(texts(input))
+      .mapAsync((value) => sleep(++calls % 1000 === 0 ? 1000 : 20, value), { concurrency: 64 })
+      .to(texts(output));
+  },
   q0: (app, input, output) => bidsOf(app, input).to(objects<Bid>(output)),
   q3(app, input, output) {
     const states = new Set(['OR', 'ID', 'CA']);

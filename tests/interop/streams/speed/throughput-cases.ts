@@ -52,7 +52,7 @@ async function drain(
   await using application = await newApplication(stage, system, topology, backlog.input);
   resetPeak(member.pid);
   const startSeconds = cpuSecondsOf(member.pid)!;
-  await application.start(member, { threads: topology === 'slow' ? PARTITIONS : 1 });
+  await application.start(member, { threads: ['slow', 'long-tail'].includes(topology) ? PARTITIONS : 1 });
 
   const startMs = performance.now();
   await untilDrained(stage.admin, application.applicationId, backlog.topics);
@@ -105,6 +105,24 @@ const slowCase: StreamsCase = {
   },
 };
 
+const LONG_TAIL = { jvm: plain('more', 4000), skarab: plain('most', 300_000) };
+/** The mean duration of a call, if 999 take 20 ms and one takes a second. */
+const MEAN_CALL_SECONDS = 0.02098;
+
+const longTailCase: StreamsCase = {
+  name: 'long-tail',
+  about: 'one call in 1,000 takes a second and the others 20 ms; a slot is a thread of Java, or one of our 256 calls',
+  async run(stage, system) {
+    const backlog = LONG_TAIL[system as 'jvm'];
+    await prepare(stage, backlog);
+    const member = await stage.startMember(system);
+    const rate = (await drain(stage, system, member, 'long-tail', backlog))['records per second']!;
+    await member.close();
+    const slots = system === 'jvm' ? PARTITIONS : 64 * PARTITIONS;
+    return [{ 'records per second': rate, '% of the slots in use': (100 * rate * MEAN_CALL_SECONDS) / slots }];
+  },
+};
+
 const restoreCase: StreamsCase = {
   name: 'restore',
   about: 'a new process restores 1 GB, in a million records with keys in no order, until its tasks run',
@@ -141,5 +159,6 @@ export const throughputCases: readonly StreamsCase[] = [
   backlogCase('q7', 'Nexmark: the highest bid in tumbling windows', FEWER_BIDS),
   backlogCase('q11', 'Nexmark: the bids in each session of a bidder', FEWER_BIDS),
   slowCase,
+  longTailCase,
   restoreCase,
 ];
