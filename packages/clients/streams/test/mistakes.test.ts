@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { text } from '@skarab/client';
 import { type KeyValueWriter, long, startStreams, Topology, topic, windowed } from '@skarab/streams';
 import { TestDriver, type TestDriverOptions } from '@skarab/streams/testing';
+import { eventually } from '../../../../tests/harness/eventually.ts';
 import { lines, sceneOf, textTopic } from './running-scene.ts';
 
 const [a, b, out] = [textTopic('a'), textTopic('b'), textTopic('out')];
@@ -99,25 +100,28 @@ test('ends with a sentence for wrong arguments, a rejection of onEvent, and a st
   const growing = start(app, { producer: { maxRequestSize: 5000, batchSize: 1000 } });
   await assert.rejects(
     growing.then(({ streams }) => streams.closed),
-    /app-all-changelog.* comes from the record of a-0 at offset 1.* raise producer.maxRequestSize/,
+    /the record of a-0 at offset 1.* too large for app-all-changelog; raise producer.maxRequestSize/,
   );
 });
 
-test('reports a commit that waits, and ends if its record is for a partition that the topic lacks', async (t) => {
+test('ends if a record is for a partition that the topic lacks', async (t) => {
   const { broker, start } = await sceneOf(t, { a: 1, out: 1 });
   const app = new Topology();
   app.stream(a).to(out, { partition: () => 9 });
   await broker.produce('a', lines('x'));
-  const messages: string[] = [];
-  const running = start(app, {
-    guarantee: 'at-least-once',
-    transactionTimeoutMs: 100,
-    producer: { maxBlockMs: 1500 },
-    onEvent: ({ message }) => messages.push(message),
-  });
   await assert.rejects(
-    running.then(({ streams }) => streams.closed),
-    /out-9: no such partition/,
+    start(app).then(({ streams }) => streams.closed),
+    /a-0 at offset 0: cannot write to out: it has no partition 9/,
   );
-  assert.match(messages.join(), /have not acknowledged/);
+});
+
+test('reports a commit that waits', async (t) => {
+  const { broker, start } = await sceneOf(t, { a: 1, out: 1 });
+  const app = new Topology();
+  app.stream(a).to(out);
+  await broker.produce('a', lines('x'));
+  broker.faults.fail('Produce', 'NOT_ENOUGH_REPLICAS', { topic: 'out', times: 1_000_000 });
+  const { events } = await start(app, { guarantee: 'at-least-once', transactionTimeoutMs: 100 });
+  await eventually(async () => assert.match(events.map(({ message }) => message).join(), /have not acknowledged/));
+  broker.faults.clear();
 });

@@ -1,79 +1,11 @@
-/** Drives one task by hand, as its host does. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import { getOrInsert, seededRandom } from '@skarab/base';
 import { text } from '@skarab/client';
 import { readCommitMetadata } from '../src/core/formats/commit-metadata.ts';
 import type { ByteStore } from '../src/core/state/byte-store.ts';
 import { MemoryStore } from '../src/core/state/memory-store.ts';
-import { Task } from '../src/core/task/task.ts';
-import type { OutgoingRecord, TaskEvent, TaskOffset, TaskSettings } from '../src/core/task/task-ports.ts';
-import { Topology, topic, windowed } from '../src/index.ts';
-
-const [a, b, out] = ['a', 'b', 'out'].map((name) => topic(name, { key: text, value: text })) as [Text, Text, Text];
-type Text = ReturnType<typeof topic<string, string>>;
-type Entry = readonly [key: string, value: string, timestamp: number];
-
-class Host {
-  readonly task: Task;
-  readonly sent: OutgoingRecord[] = [];
-  readonly events: TaskEvent[] = [];
-  readonly #offsets = new Map<string, number>();
-
-  constructor(
-    app: Topology,
-    settings: Partial<TaskSettings> = {},
-    stores = new Map<string, ByteStore>(),
-    committed: TaskOffset[] = [],
-    subtopology = 0,
-  ) {
-    const store = (name: string) => getOrInsert(stores, name, () => new MemoryStore());
-    const ports = {
-      store,
-      globalStore: store,
-      send: (record: OutgoingRecord) => void this.sent.push(record),
-      report: (event: TaskEvent) => this.events.push(event),
-      wake: () => undefined,
-    };
-    const all = { cacheBytes: 0, maxQueuedRecords: 3, maxIdleMs: 0, maxCallMs: 5000, ...settings };
-    this.task = new Task(app.plan('app'), { subtopology, partition: 0 }, committed, ports, all);
-  }
-
-  add(name: string, ...entries: Entry[]): void {
-    const first = this.#offsets.get(name) ?? 0;
-    this.#offsets.set(name, first + entries.length);
-    this.task.add(
-      name,
-      entries.map(([key, value, timestamp], index) => ({
-        offset: first + index,
-        timestamp,
-        keyBytes: Buffer.from(key),
-        valueBytes: Buffer.from(value),
-        headers: [],
-      })),
-    );
-    this.task.setPosition(name, first + entries.length, 0);
-  }
-
-  run(nowMs = 0): unknown[] {
-    while (this.task.process(nowMs, 1000) > 0);
-    return this.results();
-  }
-
-  results(): unknown[] {
-    return this.sent
-      .splice(0)
-      .filter((record) => record.topic === 'out')
-      .map(({ value }) => value);
-  }
-}
-
-function built(build: (app: Topology) => void): Topology {
-  const app = new Topology();
-  build(app);
-  return app;
-}
+import { windowed } from '../src/index.ts';
+import { a, b, built, type Entry, Host, out } from './task-host.ts';
 
 const lookup = built((app) =>
   app
@@ -193,48 +125,6 @@ test('never skips a record because a store has failed', () => {
   assert.throws(() => host.task.prepareCommit(0), /the disk is full/);
 });
 
-test('keeps the order and the limit of asynchronous calls, and commits only when they have finished', async () => {
-  const random = seededRandom(1);
-  let [running, most] = [0, 0];
-  const call = async (value: string) => {
-    most = Math.max(most, ++running);
-    for (let turns = random.int(6); turns > 0; turns--) await nextTurn();
-    running--;
-    return `${value}!`;
-  };
-
-  const host = new Host(built((app) => app.stream(a).mapAsync(call, { concurrency: 8 }).to(out)));
-  const values = Array.from({ length: 200 }, (_, index) => String(index));
-  host.add('a', ...values.map((value): Entry => ['k', value, 1]));
-  const results = host.run();
-  let offsets = host.task.prepareCommit(0);
-  assert.equal(offsets, undefined);
-
-  for (let turn = 0; turn < 100 && offsets === undefined; turn++)
-    offsets = await nextTurn().then(() => host.task.prepareCommit(0));
-  results.push(...host.results());
-  assert.equal(offsets?.[0]?.offset, results.length);
-
-  for (let turn = 0; turn < 10_000 && results.length < 200; turn++)
-    results.push(...(await nextTurn().then(() => host.run())));
-  assert.deepEqual([results, most], [values.map((value) => `${value}!`), 8]);
-});
-
-test('takes only a bounded number of records behind a call that hangs, and fails it at the deadline', async () => {
-  const signals: AbortSignal[] = [];
-  const call = (value: string, { signal }: { signal: AbortSignal }) =>
-    signals.push(signal) === 1 ? new Promise<string>(() => undefined) : Promise.resolve(value);
-  const host = new Host(built((app) => app.stream(a).mapAsync(call, { concurrency: 2, timeout: '1h' }).to(out)));
-  host.add('a', ...Array.from({ length: 100 }, (): Entry => ['k', 'x', 1]));
-  for (let turn = 0; turn < 100; turn++) assert.deepEqual(await nextTurn().then(() => host.run()), []);
-  assert.deepEqual([signals.length, host.task.deadlineMs], [16, 5000]);
-  assert.throws(() => host.run(5000), {
-    code: 'PROCESSING',
-    message: /a-0 at offset 0: the call has not finished within 5000 ms/,
-  });
-  assert.equal(signals[0]?.aborted, true);
-});
-
 const many = (length: number): Entry[] => Array.from({ length }, (_, index) => ['k', String(index), index]);
 
 /** Returns the results, and checks that no call of `process` has made more than two pages of them. */
@@ -345,6 +235,6 @@ test('takes no further page while the downstream mapAsync is full', () => {
   host.run();
   host.add('a', ['k', 'x', 1000]);
   host.run();
-  assert.equal(host.task.prepareCommit(0), undefined);
+  assert.equal(host.task.prepareCommit(0)?.[0]?.offset, 0);
   assert.deepEqual([joined, host.task.deadlineMs], [256, 100]);
 });

@@ -120,17 +120,22 @@ export class GroupOffsets {
   }
 
   /**
-   * Returns the committed offsets, keyed by `nameOf`. Partitions without an offset are left out.
+   * Returns the committed offsets, keyed by `nameOf`. Partitions without an offset are left out. With `requireStable`,
+   * it waits for the transactions that have pending offsets.
    *
    * @throws ClientError
    * @throws the signal's abort reason.
    */
-  fetch(partitions: readonly TopicPartition[], limits: CallTime): Promise<Map<string, CommittedPosition>> {
+  fetch(
+    partitions: readonly TopicPartition[],
+    limits: CallTime,
+    requireStable = true,
+  ): Promise<Map<string, CommittedPosition>> {
     const { cluster, clock } = this.#context;
     const attempts = new Attempts(cluster.settings.retry, cluster.settings);
     const what = `cannot fetch the offsets of ${this.#coordinator.key}`;
     return limited({ ...limits, what, clock, lastError: () => attempts.lastError }, () =>
-      attempts.repeat(() => this.#fetchOnce(partitions), limits.timeoutMs),
+      attempts.repeat(() => this.#fetchOnce(partitions, requireStable), limits.timeoutMs),
     );
   }
 
@@ -202,7 +207,10 @@ export class GroupOffsets {
     this.#throwFirst(codes, epoch, STALE_IDENTITY);
   }
 
-  async #fetchOnce(partitions: readonly TopicPartition[]): Promise<Map<string, CommittedPosition>> {
+  async #fetchOnce(
+    partitions: readonly TopicPartition[],
+    requireStable: boolean,
+  ): Promise<Map<string, CommittedPosition>> {
     const { memberId, epoch: memberEpoch } = this.#identity();
     const byTopic = Map.groupBy(partitions, ({ topic }) => topic);
     const topics = [...byTopic].map(([name, those]) => ({
@@ -211,7 +219,7 @@ export class GroupOffsets {
       partitionIndexes: those.map(({ partition }) => partition),
     }));
     const groups = [{ groupId: this.#coordinator.key, memberId: memberId || null, memberEpoch, topics }];
-    const response = await this.#coordinator.send(fetchByName, newOffsetFetchRequest({ groups, requireStable: true }));
+    const response = await this.#coordinator.send(fetchByName, newOffsetFetchRequest({ groups, requireStable }));
     const group = response.groups[0];
     if (group === undefined)
       throw new TransportError('BAD_RESPONSE', 'the response lacks the group', { retriable: true });

@@ -103,6 +103,8 @@ export function defineAggregate(all: object): AggregationDefinition {
 /** The store layout, key serde and operator for one kind of window. */
 interface WindowKind {
   readonly graceMs: number;
+  /** Whether a record at the very end of a window still belongs to it, so that the window closes 1 ms later. */
+  readonly includesEnd: boolean;
   readonly leastRetentionMs: number;
   layout(retentionMs: number): StoreLayout;
   key(inner: AnySerde): AnySerde;
@@ -118,8 +120,9 @@ function createWindowKind(windows: Partial<TimeWindows & SlidingWindows & Sessio
     const gapMs = parseDurationMs(windows.gap, 'gap');
     return {
       graceMs: graceMs + gapMs,
+      includesEnd: true,
       leastRetentionMs: graceMs + gapMs,
-      layout: (retentionMs) => ({ kind: 'session', retentionMs }),
+      layout: (retentionMs) => ({ kind: 'session', retentionMs, isInclusive: true }),
       key: sessionWindowed,
       operator: (spec, merge) =>
         sessionWindows(
@@ -141,6 +144,7 @@ function createWindowKind(windows: Partial<TimeWindows & SlidingWindows & Sessio
 
   return {
     graceMs,
+    includesEnd: isSliding,
     leastRetentionMs: graceMs + (isSliding ? 2 * sizeMs : sizeMs),
     layout: (retentionMs) => ({
       kind: 'window',
@@ -148,6 +152,7 @@ function createWindowKind(windows: Partial<TimeWindows & SlidingWindows & Sessio
       retentionMs,
       order: isSliding ? 'key' : 'time',
       hasDuplicates: false,
+      isInclusive: isSliding,
     }),
     key: (inner) => windowed(inner, sizeMs),
     operator: (spec) => (isSliding ? slidingWindows(spec, sizeMs) : timeWindows(spec, sizeMs, advanceMs)),
@@ -216,7 +221,7 @@ class Aggregation {
       { ...flow, key: kind?.key(key) ?? key, value },
       this.store,
       this.#forwarding,
-      kind && { graceMs: kind.graceMs, idleMs: this.#idleMs },
+      kind && { graceMs: kind.graceMs + Number(kind.includesEnd), idleMs: this.#idleMs },
     );
   }
 }

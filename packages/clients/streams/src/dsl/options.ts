@@ -47,8 +47,8 @@ export interface Named {
 /** The options for reading a topic as a stream or table. */
 export interface SourceOptions<Key, Value> extends Named {
   /**
-   * The timestamp extractor. It returns the event time in milliseconds since the epoch, and a negative result drops the
-   * record. Default: the record's Kafka timestamp, which is the third argument.
+   * The timestamp extractor. It returns the event time in milliseconds since the epoch. A negative result drops the
+   * record, and NaN is an error. Default: the record's Kafka timestamp, which is the third argument.
    */
   readonly timestamp?: ((value: Value, key: Key, timestamp: number) => number) | undefined;
 }
@@ -121,9 +121,9 @@ export interface GraceOptions {
   /** The grace period: how long after its end a window still accepts records, in stream time. Default: 0. */
   readonly grace?: Duration | undefined;
   /**
-   * Lets windows close without new records. An input is idle if it has no records and no lag. Once all inputs of the
-   * task have been idle for this long, stream time advances with the wall clock. Default: only records advance stream
-   * time.
+   * Lets windows close without new records. Once no record has reached the operation for this long, its stream time
+   * advances with the wall clock, but never past input that is still to be processed. Default: only records advance
+   * stream time.
    */
   readonly closeIdleAfter?: Duration | undefined;
 }
@@ -191,10 +191,16 @@ export interface AsyncOptions extends Named {
   /** The maximum number of concurrent calls per task. Default: 16. */
   readonly concurrency?: number | undefined;
   /**
-   * The time limit of each call. A call that takes longer is aborted, and its record goes to the error handler. The
-   * timeout is capped at half of the transaction timeout. Default: 30 s.
+   * The time limit of each attempt. An attempt that takes longer is aborted, and fails with the code CALL_TIMEOUT. It
+   * may be longer than the transaction timeout. Default: 30 s.
    */
   readonly timeout?: Duration | undefined;
+  /** How often a failed call is tried again before its record goes to the error handler. Default: 0. */
+  readonly retries?: number | undefined;
+  /** The delay before the first retry. It doubles with each further retry, up to 30 s. Default: 100 ms. */
+  readonly retryDelay?: Duration | undefined;
+  /** Decides whether an error is worth a retry. Default: every error is, including a timeout. */
+  readonly retryIf?: ((error: unknown) => boolean) | undefined;
 }
 
 /** The options of a join of two streams. */

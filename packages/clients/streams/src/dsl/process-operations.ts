@@ -32,7 +32,9 @@ export function processFlow(
   });
   const operator = processor({ stores, process: requireSyncFunction(process), keepsKey, timers });
   const name = options.name ?? flow.graph.name(keepsKey ? 'KSTREAM-PROCESSVALUES' : 'KSTREAM-PROCESSOR');
-  return append(flow, name, operator, keepsKey ? 'value' : 'both', specsOf(stores));
+  const result = append(flow, name, operator, keepsKey ? 'value' : 'both', specsOf(stores));
+  result.node.usesEventTime = timers.some(({ by }) => by === 'stream-time');
+  return result;
 }
 
 /**

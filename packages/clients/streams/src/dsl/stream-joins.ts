@@ -96,7 +96,14 @@ function joinStores(
   { changelog = {} }: Options,
 ): Pick<StreamJoinSpec, 'left' | 'right' | 'unmatched'> {
   const sizeMs = beforeMs + afterMs;
-  const layout = { kind: 'window', sizeMs, retentionMs: sizeMs + graceMs, order: 'key', hasDuplicates: true } as const;
+  const layout = {
+    kind: 'window',
+    sizeMs,
+    retentionMs: sizeMs + graceMs,
+    order: 'key',
+    hasDuplicates: true,
+    isInclusive: beforeMs === 0 || afterMs === 0,
+  } as const;
   const windows = (name: string | undefined, { key, value }: Flow): StoreSpec => ({
     name: `${name}-store`,
     layout,
@@ -177,6 +184,7 @@ export function joinTable(
     ...(grace ? [grace.store] : []),
   ]);
   if (isLeft) keepNullKeys(joined.node);
+  joined.node.usesEventTime = true;
   return { ...joined, sources: copartition(flow, table) };
 }
 

@@ -57,14 +57,25 @@ export function writeTo(
 }
 
 export function callAsync(flow: Flow, call: unknown, options: AsyncOptions): Flow {
-  checkOptions(options, 'mapAsync', ['concurrency', 'timeout']);
+  checkOptions(options, 'mapAsync', ['concurrency', 'timeout', 'retries', 'retryDelay', 'retryIf']);
   const concurrency = parseCount(options.concurrency, 'concurrency') ?? 16;
+  const { retries = 0, retryDelay, retryIf } = options;
+  if (!(retries >= 0 && Math.floor(retries) === retries))
+    throwTopologyError(`retries must be a whole number of at least 0, or Infinity, but is ${retries}`);
+  if (retries === 0 && (retryDelay ?? retryIf) !== undefined)
+    throwTopologyError('without retries, retryDelay and retryIf would do nothing: pass { retries: 3 }, or remove them');
+
   const operator = asyncCalls({
     call: call as CallSpec['call'],
     concurrency,
     timeoutMs: parseDurationMs(options.timeout ?? '30s', 'timeout', 1),
+    retries,
+    retryDelayMs: parseDurationMs(retryDelay ?? '100ms', 'retryDelay'),
+    retryIf: retryIf && requireSyncFunction<CallSpec['retryIf']>(retryIf),
   });
-  return appendStateless(flow, 'KSTREAM-MAPASYNC', operator, 'value', { name: options.name });
+  const result = appendStateless(flow, 'KSTREAM-MAPASYNC', operator, 'value', { name: options.name });
+  result.node.isAsync = true;
+  return result;
 }
 
 export function mergeFlows(first: Flow, second: Flow, options: Named): Flow {

@@ -139,7 +139,13 @@ function joinByForeignKey(
   });
   const responses = addResponses(spec, requests, left, right, nameOf);
   const resolverName = nameOf(`${GENERATED}-RESPONSE-RESOLVER-PROCESSOR`, 'subscription-response-resolver');
-  const resolved = append(responses, resolverName, resolveResponse(spec), 'value', spec.left.stores);
+  const resolved = append(
+    responses,
+    resolverName,
+    resolveResponse(spec, requests.node.source!.writer!.operator!),
+    'value',
+    spec.left.stores,
+  );
 
   const flow = { ...resolved, value: options.value, sources: copartition(left, responses) };
   const name = nameOf('KTABLE-FK-JOIN-OUTPUT', 'result');

@@ -128,6 +128,19 @@ export class GroupSession {
   }
 
   /**
+   * Like `committed`, but it does not wait for open transactions, and returns the offsets from before them.
+   *
+   * @throws ClientError
+   * @throws the signal's abort reason.
+   */
+  lastCommitted(
+    partitions: readonly TopicPartition[],
+    limits: { readonly timeoutMs: number; readonly signal: AbortSignal },
+  ): Promise<Map<string, CommittedPosition>> {
+    return this.#offsets.fetch(partitions, limits, false);
+  }
+
+  /**
    * Commits without a transaction.
    *
    * @throws ClientError

@@ -23,6 +23,7 @@ import { QuerySerdes } from './query-serdes.ts';
 import { RecordCollector } from './record-collector.ts';
 import { RejectedRecords } from './rejected-records.ts';
 import { RepartitionPurger } from './repartition-purger.ts';
+import { RoutedTargets } from './routed-targets.ts';
 import { checkSinks } from './sink-check.ts';
 import { StateManager } from './state-manager.ts';
 import type { StreamsConfig } from './streams-options.ts';
@@ -40,6 +41,8 @@ const FETCH_MAX_BYTES = 16 * 1024 * 1024;
  * fetch request already in flight returns.
  */
 const FETCH_MAX_WAIT_MS = 200;
+/** The producer's default. */
+const MAX_REQUEST_SIZE = 1_048_576;
 export const CLOSE_TIMEOUT_MS = 30_000;
 
 export class Member {
@@ -81,7 +84,6 @@ export class Member {
     }
 
     const { dependencies } = this;
-    const rejected = new RejectedRecords();
     const options: ProducerOptions = {
       ...config.producer,
       clientId: `${clientId}-producer`,
@@ -92,7 +94,13 @@ export class Member {
       transactionTimeoutMs: config.transactionTimeoutMs,
     };
 
-    const createCollector = (): RecordCollector => new RecordCollector({ ...dependencies, cluster, options, rejected });
+    const rejected = new RejectedRecords(
+      context.clock,
+      cluster.withDefaults(options).maxRequestSize ?? MAX_REQUEST_SIZE,
+    );
+    const targets = new RoutedTargets(dependencies);
+    const createCollector = (): RecordCollector =>
+      new RecordCollector({ ...dependencies, cluster, options, rejected, targets });
     this.globals = new GlobalTables(dependencies, this.#ending.signal);
     this.querySerdes = new QuerySerdes(context.clock);
     this.#purger = new RepartitionPurger(cluster, dependencies);
@@ -102,6 +110,7 @@ export class Member {
       globals: this.globals,
       purger: this.#purger,
       rejected,
+      targets,
       createCollector,
     });
     this.joined = this.#joining.promise.then(() => this.loop.opened);

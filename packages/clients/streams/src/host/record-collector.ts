@@ -17,8 +17,10 @@ import {
 } from '@skarab/client';
 import { type RecordDelivery, sizeOf } from '@skarab/client/internal';
 import type { OutgoingRecord } from '../core/task/task-ports.ts';
+import type { WriteLimits } from '../core/task/write-limits.ts';
 import type { GroupSession } from './group-session.ts';
 import { causedError, type RejectedRecords } from './rejected-records.ts';
+import type { RoutedTargets } from './routed-targets.ts';
 
 /** Tracks how far a changelog partition has been written. */
 export interface WrittenOffset {
@@ -32,10 +34,10 @@ interface CollectorDependencies {
   readonly options: ProducerOptions;
   readonly group: GroupSession;
   readonly rejected: RejectedRecords;
+  readonly targets: RoutedTargets;
+  readonly config: { readonly deadLetters: string | undefined };
   readonly wake: () => void;
 }
-
-const DEFAULT_MAX_REQUEST_SIZE = 1_048_576;
 
 class Delivery implements RecordDelivery {
   index = 0;
@@ -54,7 +56,7 @@ class Delivery implements RecordDelivery {
   }
 
   onFailed(error: KafkaError): void {
-    this.#collector.onFailed(error, this.#record);
+    this.#collector.onFailed(error, this.#record, this.#written !== undefined);
   }
 }
 
@@ -65,15 +67,20 @@ export class RecordCollector {
   isFull = false;
   readonly #dependencies: CollectorDependencies;
   readonly #producer: Producer;
-  readonly #maxRecordSize: number;
   readonly #closed = new AbortController();
   #transaction: OpenTransaction<string | Uint8Array, string | Uint8Array> | undefined;
 
   constructor(dependencies: CollectorDependencies) {
     const { cluster, options } = dependencies;
     this.#dependencies = dependencies;
-    this.#maxRecordSize = cluster.withDefaults(options).maxRequestSize ?? DEFAULT_MAX_REQUEST_SIZE;
-    this.#producer = createProducer(cluster, { ...options, onError: ({ error }) => this.onFailed(error, undefined) });
+    this.#producer = createProducer(cluster, {
+      ...options,
+      onError: ({ error }) => this.onFailed(error, undefined, false),
+    });
+  }
+
+  get limits(): WriteLimits {
+    return this.#dependencies.rejected.limits;
   }
 
   get metrics(): ReturnType<Producer['metrics']> {
@@ -92,12 +99,14 @@ export class RecordCollector {
 
   /** Produces a record. Returns an error if only this record is invalid. Any other error is stored in `failure`. */
   send(record: OutgoingRecord, written: WrittenOffset | undefined): Error | undefined {
-    const { rejected } = this.#dependencies;
+    const { rejected, targets } = this.#dependencies;
     const { topic, partition, partitionKey, key, value, headers, timestamp } = record;
     const size = sizeOf(key, value, headers);
-    if (!(size <= this.#maxRecordSize && timestamp >= 0 && Number.isSafeInteger(timestamp)))
+    if (!(size <= rejected.limits.maxSizeOf(topic) && timestamp >= 0 && Number.isSafeInteger(timestamp)))
       return this.#invalid(record, size);
-    const rejection = rejected.isTracking ? rejected.errorOf(record) : undefined;
+    const rejection =
+      (record.isRouted ? targets.errorOf(topic, partition) : undefined) ??
+      (rejected.isTracking ? rejected.errorOf(record) : undefined);
     if (rejection !== undefined || this.failure !== undefined) return rejection;
     const watched = rejected.isTracking ? record : undefined;
     const delivery = written === undefined && watched === undefined ? undefined : new Delivery(this, written, watched);
@@ -111,9 +120,10 @@ export class RecordCollector {
   }
 
   /** Handles a produce error. `record` is known only while `RejectedRecords` is tracking individual records. */
-  onFailed(error: KafkaError, record: OutgoingRecord | undefined): void {
-    if (record !== undefined && causedError(error, this.failure === undefined))
-      this.#dependencies.rejected.add(record, error);
+  onFailed(error: KafkaError, record: OutgoingRecord | undefined, isChangelog: boolean): void {
+    const { rejected, config } = this.#dependencies;
+    const role = isChangelog ? 'changelog' : record?.topic === config.deadLetters ? 'dead-letter' : 'result';
+    if (record !== undefined && causedError(error, this.failure === undefined)) rejected.add(record, role, error);
     this.failure ??= error;
     this.#dependencies.wake();
   }
@@ -148,8 +158,9 @@ export class RecordCollector {
   }
 
   #invalid({ topic, timestamp }: OutgoingRecord, size: number): ClientError {
-    if (size > this.#maxRecordSize) {
-      const text = `the record has ${size} bytes, and the producer's maxRequestSize is ${this.#maxRecordSize}`;
+    const maxSize = this.limits.maxSizeOf(topic);
+    if (size > maxSize) {
+      const text = `the record has ${size} bytes, and producer.maxRequestSize or the topic's max.message.bytes allow about ${maxSize}`;
       return new ClientError('MESSAGE_TOO_LARGE', `cannot write to ${topic}: ${text}`);
     }
     const text = Number.isNaN(size)

@@ -83,6 +83,11 @@ export const streamsSettings = {
    * wait for an input that has lag.
    */
   maxTaskIdleMs: integer('max.task.idle.ms', 0, -1),
+  /**
+   * How long an input partition may be without new records before windows and joins stop waiting for it. A longer time
+   * tolerates longer stalls of a producer, and delays final results by as much while a partition is quiet.
+   */
+  partitionIdleMs: integer('', 5000),
   /** The maximum number of records that a task buffers for each input partition. */
   maxQueuedRecords: integer('buffered.records.per.partition', 1000, 1),
   /**

@@ -27,12 +27,15 @@ import type { MemberDependencies } from './member-dependencies.ts';
 import type { RecordCollector } from './record-collector.ts';
 import { isRejection, type RejectedRecords } from './rejected-records.ts';
 import type { RepartitionPurger } from './repartition-purger.ts';
+import type { RoutedTargets } from './routed-targets.ts';
 import type { TaskRun } from './task-run.ts';
+import { UpstreamWatcher } from './upstream-watcher.ts';
 
 interface LoopDependencies extends MemberDependencies {
   readonly globals: GlobalTables;
   readonly purger: RepartitionPurger;
   readonly rejected: RejectedRecords;
+  readonly targets: RoutedTargets;
   readonly createCollector: () => RecordCollector;
 }
 
@@ -63,6 +66,8 @@ const SLICE_MS = 5;
  */
 const MAX_STEPS_PER_TURN = 256;
 const ABORT_TIMEOUT_MS = 2000;
+/** How long a task that is about to be closed may wait for its calls. Its next owner repeats those that take longer. */
+const DRAIN_MS = 5000;
 
 export class TaskLoop {
   readonly tasks: Map<string, HostedTask> = new Map();
@@ -96,10 +101,13 @@ export class TaskLoop {
    * @throws the fatal error, if there is one.
    */
   async run(): Promise<void> {
+    const stopped = new AbortController();
+    void new UpstreamWatcher(this.#dependencies, () => this.#runs).run(stopped.signal);
     try {
       while (!this.#isStopping) await this.#round().catch((error: unknown) => this.#recover(error));
-      await this.#commit().catch((error: unknown) => this.#recover(error));
+      await this.#drain(this.#runs).catch((error: unknown) => this.#recover(error));
     } finally {
+      stopped.abort();
       this.#closeTasks(() => true);
       await this.collector?.close(ABORT_TIMEOUT_MS);
     }
@@ -133,7 +141,7 @@ export class TaskLoop {
   }
 
   async #round(): Promise<void> {
-    const { group, stateManager, context } = this.#dependencies;
+    const { group } = this.#dependencies;
     this.#isWoken = false;
     this.#check();
     if (this.collector === undefined) {
@@ -142,13 +150,38 @@ export class TaskLoop {
     }
     if (group.member.target !== this.#target) return this.#reassign(group.member.target);
     this.#beginTasks(this.collector);
-    const isBusy = this.#process(this.collector);
+    await this.#work(this.collector, Number.POSITIVE_INFINITY);
+  }
+
+  /** Processes for one time slice. Then it commits, or waits for at most `limitMs`. */
+  async #work(collector: RecordCollector, limitMs: number, isDone = () => false): Promise<void> {
+    const { stateManager, context, targets } = this.#dependencies;
+    const isBusy = this.#process(collector);
     const needsCommit = this.#runs.some((run) => run.needsCommit);
     const commitInMs = needsCommit ? this.#commitAtMs - context.clock.monotonicMs() : Number.POSITIVE_INFINITY;
-    if (commitInMs <= 0 || (needsCommit && stateManager.cache.needsCommit)) await this.#commit();
-    else if (this.collector.isFull) await this.#awaitBrokers(this.collector.drained());
-    else if (isBusy) await nextTurn(context.clock);
-    else await this.#idle(stateManager.cache.isFull ? [] : this.#runs, commitInMs);
+    if (targets.isChecking) await targets.checked();
+    else if (commitInMs <= 0 || (needsCommit && stateManager.cache.needsCommit)) await this.#commit();
+    else if (collector.isFull) await this.#awaitBrokers(collector.drained());
+    else if (isBusy || isDone()) await nextTurn(context.clock);
+    else await this.#idle(stateManager.cache.isFull ? [] : this.#runs, Math.min(commitInMs, limitMs));
+  }
+
+  /** Lets tasks that are about to be closed finish the records that they have taken, and commits. */
+  async #drain(runs: readonly TaskRun[]): Promise<void> {
+    const { clock } = this.#dependencies.context;
+    const endMs = clock.monotonicMs() + DRAIN_MS;
+    const isDone = (): boolean => !runs.some((run) => run.hasPendingWork);
+    for (const run of runs) run.stopInput();
+
+    do {
+      while (!isDone() && clock.monotonicMs() < endMs) {
+        this.#isWoken = false;
+        this.#check();
+        await this.#work(this.collector!, endMs - clock.monotonicMs(), isDone);
+      }
+      // The commit flushes the caches, which may start further calls.
+      await this.#commit();
+    } while (!isDone() && clock.monotonicMs() < endMs);
   }
 
   /**
@@ -183,7 +216,8 @@ export class TaskLoop {
   async #reassign(target: readonly AssignedTask[]): Promise<void> {
     const wanted = new Map(target.map((id) => [keyOf(id), id]));
     const isRevoked = ({ id }: HostedTask): boolean => !wanted.has(keyOf(id));
-    if ([...this.tasks.values()].some((task) => task.run !== undefined && isRevoked(task))) await this.#commit();
+    const revoked = [...this.tasks.values()].filter(isRevoked).flatMap(({ run }) => run ?? []);
+    if (revoked.length > 0) await this.#drain(revoked);
     this.#closeTasks(isRevoked);
     for (const [key, id] of wanted)
       if (!this.tasks.has(key)) this.tasks.set(key, new HostedTask(this.#dependencies, id));
@@ -259,7 +293,7 @@ export class TaskLoop {
    * and only then the changes of their stores.
    */
   async #commit(): Promise<void> {
-    const { context, config, telemetry, purger } = this.#dependencies;
+    const { context, config, telemetry, purger, rejected, targets } = this.#dependencies;
     const startMs = context.clock.monotonicMs();
     const prepared = new Map<TaskRun, OffsetToCommit[]>();
 
@@ -278,11 +312,13 @@ export class TaskLoop {
     }
 
     if (prepared.size === 0) return;
+    if (targets.isChecking) await targets.checked();
     this.#check();
     const all = [...prepared.values()].flat();
     await this.#awaitBrokers(this.collector!.commit(all));
     for (const [run, offsets] of prepared) run.onCommitted(offsets);
     purger.onCommitted(all);
+    rejected.onCommitted();
     const endMs = context.clock.monotonicMs();
     telemetry.commits.add();
     telemetry.commitMs.observe(endMs - startMs);

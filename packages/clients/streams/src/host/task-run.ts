@@ -7,7 +7,7 @@ import type { AssignedPartition } from '@skarab/client/internal';
 import { taskName } from '../core/runtime/assignment.ts';
 import { StreamsError } from '../core/streams-error.ts';
 import { Task } from '../core/task/task.ts';
-import type { TaskId, TaskOffset, TaskPorts } from '../core/task/task-ports.ts';
+import type { TaskId, TaskOffset, TaskPorts, UpstreamReport } from '../core/task/task-ports.ts';
 import { CorruptedStateError } from '../engines/engine.ts';
 import type { GlobalTables } from './global-tables.ts';
 import type { InputStart } from './input-reader.ts';
@@ -61,13 +61,13 @@ export class TaskRun {
       store: (name) => state!.stores.get(name)!.bytes,
       globalStore: (name) => globals.store(name)!.bytes,
       send: (record) => collector.send(record, this.#written.get(record.topic)),
+      limits: collector.limits,
       report: (event) => telemetry.report({ ...event, task }),
       wake: dependencies.wake,
     };
     const { tracing } = dependencies.context;
-    const { maxQueuedRecords, maxTaskIdleMs: maxIdleMs, onError, deadLetters } = config;
-    const maxCallMs = config.transactionTimeoutMs / 2;
-    const settings = { cacheBytes, maxQueuedRecords, maxIdleMs, maxCallMs, onError, deadLetters };
+    const { maxQueuedRecords, maxTaskIdleMs: maxIdleMs, partitionIdleMs, onError, deadLetters } = config;
+    const settings = { cacheBytes, maxQueuedRecords, maxIdleMs, partitionIdleMs, onError, deadLetters };
 
     this.#task = new Task(
       plan,
@@ -90,6 +90,28 @@ export class TaskRun {
    */
   get deadlineMs(): number {
     return this.#task.deadlineMs;
+  }
+
+  get hasPendingWork(): boolean {
+    return this.#task.hasPendingWork;
+  }
+
+  get timedInputs(): readonly string[] {
+    return this.#task.timedInputs;
+  }
+
+  /** Passes on the reports for `timedInputs`, by topic and partition. Undefined means that they cannot be obtained. */
+  setUpstream(reports: ReadonlyMap<string, readonly UpstreamReport[]> | undefined): void {
+    for (const topic of this.timedInputs) {
+      const all = reports?.get(topic);
+      // Merged inputs may have different partition counts. No record ever comes from a partition that does not exist.
+      const isAbsent = all !== undefined && !this.#inputs.some((input) => input.topic === topic);
+      this.#task.setUpstream(topic, isAbsent ? { ...all[0]!, endOffset: -1 } : all?.[this.#start.id.partition]);
+    }
+  }
+
+  stopInput(): void {
+    this.#task.stopInput();
   }
 
   /** The number of input offsets that the task has not received yet. */
@@ -115,8 +137,8 @@ export class TaskRun {
   }
 
   /**
-   * Flushes the task and returns the offsets to commit. Returns undefined if it must be called again, for example while
-   * asynchronous calls are pending.
+   * Flushes the task and returns the offsets to commit. Returns undefined if it must be called again, because there
+   * is much to flush.
    *
    * @throws the errors of the task.
    */

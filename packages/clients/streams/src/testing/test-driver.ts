@@ -91,7 +91,8 @@ export class TestDriver {
       cacheBytes,
       maxQueuedRecords: 1000,
       maxIdleMs: 0,
-      maxCallMs: Number.POSITIVE_INFINITY,
+      partitionIdleMs: 0,
+      isSequential: true,
       onError,
       deadLetters,
     };

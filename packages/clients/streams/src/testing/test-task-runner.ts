@@ -87,8 +87,7 @@ export class TestTaskRunner {
       const bytes = new MemoryStore();
       const apply = this.#applierOf(plan, bytes);
       for (const record of this.logs.get(plan.changelog ?? '') ?? [])
-        if ((partition ?? record.partition) === record.partition && !this.#undelivered.includes(record))
-          apply(record);
+        if ((partition ?? record.partition) === record.partition && !this.#undelivered.includes(record)) apply(record);
       return bytes;
     });
   }
@@ -156,11 +155,14 @@ export class TestTaskRunner {
   }
 
   #finish({ id, task }: Running): boolean {
-    while (task.process(this.nowMs, 1000) > 0);
-    let offsets = task.prepareCommit(this.nowMs);
-    while (offsets === undefined && task.deadlineMs <= this.nowMs) offsets = task.prepareCommit(this.nowMs);
-    if (offsets !== undefined) this.#committed.set(keyOf(id), offsets);
-    return offsets !== undefined;
+    do {
+      while (task.process(this.nowMs, 1000) > 0);
+      let offsets = task.prepareCommit(this.nowMs);
+      while (offsets === undefined && task.deadlineMs <= this.nowMs) offsets = task.prepareCommit(this.nowMs);
+      if (offsets === undefined) return false;
+      this.#committed.set(keyOf(id), offsets);
+    } while (task.process(this.nowMs, 1000) > 0 || task.needsCommit);
+    return !task.hasPendingWork;
   }
 }
 

@@ -41,6 +41,8 @@ public class Topologies {
     return b.table(topic, Materialized.as(Stores.persistentVersionedKeyValueStore(topic + "-versions", ms(40))));
   }
   static <V, S extends StateStore> Materialized<String, V, S> as(String name) { return Materialized.<String, V, S>as(name).withKeySerde(TEXT); }
+  /** Java's default retention is 1 ms too short for a session that a record can still extend. */
+  static <V, S extends StateStore> Materialized<String, V, S> keptFor(String name, long retentionMs) { return Topologies.<V, S>as(name).withRetention(ms(retentionMs)); }
   static <V, S extends StateStore> Materialized<String, V, S> kept(String name) { return Topologies.<V, S>as(name).withRetention(Duration.ofDays(1)); }
   static void out(KStream<String, ?> stream) { stream.mapValues(value -> value == null ? null : value.toString()).to("out"); }
   static void out(KTable<String, ?> table) { out(table.toStream()); }
@@ -98,8 +100,8 @@ public class Topologies {
     ALL.put("hopping", b -> windows(a(b).groupByKey().windowedBy(hopping()).aggregate(() -> "", APPEND, as("s")), 16));
     ALL.put("sliding", b -> windows(a(b).groupByKey().windowedBy(sliding(0)).aggregate(() -> "", APPEND, as("s")), 20));
     ALL.put("sliding with grace", b -> windows(a(b).groupByKey().windowedBy(sliding(30)).count(as("n")), 20));
-    ALL.put("sessions", b -> windows(a(b).groupByKey().windowedBy(sessions(0)).count(as("n")), -1));
-    ALL.put("sessions with grace", b -> windows(a(b).groupByKey().windowedBy(sessions(25)).aggregate(() -> "", APPEND, (key, x, y) -> tail(x + y), as("s")), -1));
+    ALL.put("sessions", b -> windows(a(b).groupByKey().windowedBy(sessions(0)).count(keptFor("n", 13)), -1));
+    ALL.put("sessions with grace", b -> windows(a(b).groupByKey().windowedBy(sessions(25)).aggregate(() -> "", APPEND, (key, x, y) -> tail(x + y), keptFor("s", 38)), -1));
     ALL.put("final tumbling", b -> windows(a(b).groupByKey().windowedBy(tumbling(5)).emitStrategy(EmitStrategy.onWindowClose()).count(kept("n")), 20));
     ALL.put("final hopping", b -> windows(a(b).groupByKey().windowedBy(hopping()).emitStrategy(EmitStrategy.onWindowClose()).count(kept("n")), 16));
     ALL.put("final sliding", b -> windows(a(b).groupByKey().windowedBy(sliding(5)).emitStrategy(EmitStrategy.onWindowClose()).count(kept("n")), 20));

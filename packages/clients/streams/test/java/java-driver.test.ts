@@ -51,7 +51,13 @@ const CASES = Object.entries(TOPOLOGIES).map(([name, build], index) => {
   const app = new Topology({ names: 'java' });
   build(app);
   const topics = (['a', 'b'] as const).filter((each) => app.describe().includes(`topics: [${each}]`));
-  return { name, app, cacheBytes: NEED_CACHE.includes(name) ? 1_000_000 : 0, records: randomInput(index + 1, topics) };
+  // Java's `suppress` emits a session 1 ms before it closes. With even timestamps, no record falls on that millisecond.
+  const step = name === 'suppressed sessions' ? 2 : 1;
+  const records = randomInput(index + 1, topics).map((one) => ({
+    ...one,
+    timestamp: one.timestamp - (one.timestamp % step),
+  }));
+  return { name, app, cacheBytes: NEED_CACHE.includes(name) ? 1_000_000 : 0, records };
 });
 
 /** Java prints some lists, and flushes the buffer of `suppress`, in the order of hash codes. */

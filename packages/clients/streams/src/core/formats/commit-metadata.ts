@@ -13,6 +13,9 @@ export interface CommitMetadata {
   readonly times: readonly (readonly [name: string, timeMs: number])[];
 }
 
+/** The name of the entry that holds the watermark of the offset's partition. */
+export const WATERMARK = '#watermark';
+
 const NONE: CommitMetadata = { partitionTimeMs: -1, times: [] };
 
 export function writeCommitMetadata({ partitionTimeMs, times }: CommitMetadata): string {

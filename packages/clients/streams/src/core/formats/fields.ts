@@ -2,16 +2,25 @@
 import { Buffer } from 'node:buffer';
 import { CorruptDataError, readInt32, readSaturatedInt64, writeInt32, writeInt64 } from '@skarab/base';
 import type { ByteKey } from '../state/byte-store.ts';
+import type { Header } from '../task/task-ports.ts';
 
 /** A serialized key or value. A string represents its UTF-8 bytes. */
 export type Field = Uint8Array | string;
 
 export const NO_BYTES: Uint8Array = new Uint8Array(0);
+/** The two size fields of a header take at most this many bytes. */
+const HEADER_OVERHEAD = 6;
 const TWO_32 = 0x1_0000_0000;
 const NOT_ASCII = /[\u0080-\uffff]/;
 
 export function bytesOf(field: Field): Uint8Array {
   return typeof field === 'string' ? Buffer.from(field) : field;
+}
+
+export function sizeOfHeaders(headers: readonly Header[]): number {
+  let size = 0;
+  for (const { key, value } of headers) size += HEADER_OVERHEAD + key.length + (value?.length ?? 0);
+  return size;
 }
 
 export function toByteKey(field: Field): ByteKey {

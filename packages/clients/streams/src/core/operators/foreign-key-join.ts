@@ -15,9 +15,10 @@ import type { KeyValueStore } from '../state/key-value-store.ts';
 import { scanShortRange } from '../state/state-store.ts';
 import { Backlog } from '../task/backlog.ts';
 import type { Operator } from '../task/processor-node.ts';
-import { createRecord } from '../task/stream-record.ts';
+import { createRecord, type StreamRecord } from '../task/stream-record.ts';
 import type { TaskContext } from '../task/task-context.ts';
 import type { StoreSpec } from '../topology/store-plan.ts';
+import { afterCaches } from './after-caches.ts';
 import type { Mapper } from './stateless.ts';
 import type { Joiner } from './stream-join.ts';
 import type { ValueGetterSupplier } from './value-getter.ts';
@@ -100,7 +101,7 @@ export function receiveSubscription(spec: ForeignKeyJoinSpec): Operator {
 export function respondToSubscription(spec: ForeignKeyJoinSpec): Operator {
   return (node) => {
     const lookUp = spec.right.open(node.task);
-    return (record) => {
+    return afterCaches(node, (record) => {
       const { instruction, hash, primaryKey, partition } = record.value as Subscription;
       if (instruction === Instruction.delete) return;
       const found = record.key === null ? undefined : lookUp(record.key);
@@ -113,7 +114,7 @@ export function respondToSubscription(spec: ForeignKeyJoinSpec): Operator {
       node.forward(
         createRecord(primaryKey, response, Math.max(record.timestamp, found?.timestamp ?? -1), record.headers),
       );
-    };
+    });
   };
 }
 
@@ -139,11 +140,25 @@ export function notifySubscribers(spec: ForeignKeyJoinSpec, isVersioned: boolean
   };
 }
 
-export function resolveResponse(spec: ForeignKeyJoinSpec): Operator {
+/** Joins a response with the left value. `requestSink` writes to the topic of the subscriptions. */
+export function resolveResponse(spec: ForeignKeyJoinSpec, requestSink: Operator): Operator {
   return (node) => {
     const [lookUp, values] = [spec.left.open(node.task), spec.leftValue(node.task)];
     const isHashOf = (bytes: Uint8Array | undefined, hash: Uint8Array) =>
       bytes !== undefined && Buffer.compare(murmur3(bytes), hash) === 0;
+    const [primaryKeys, sendRequest] = [spec.primaryKey(node.task), requestSink(node)];
+
+    // A computed table has no stored bytes. If its serde now writes other bytes, for example with a new schema ID, no
+    // response would ever match again. So the row subscribes again, unless its hash differs every time.
+    const subscribeAgain = ({ key, timestamp, headers }: StreamRecord, value: unknown): void => {
+      const hash = murmur3(bytesOf(values.encode(value)));
+      const foreignKey = spec.foreignKeyOf(value, key) ?? null;
+      if (foreignKey === null || !isHashOf(bytesOf(values.encode(lookUp(key)!.value)), hash)) return;
+      const primaryKey = bytesOf(primaryKeys.encode(key));
+      const { partition } = node.task;
+      const subscription: Subscription = { instruction: Instruction.respondAlways, hash, primaryKey, partition };
+      sendRequest(createRecord(foreignKey, subscription, timestamp, headers));
+    };
 
     return (record) => {
       const { hash, value } = record.value as Response;
@@ -155,6 +170,7 @@ export function resolveResponse(spec: ForeignKeyJoinSpec): Operator {
         left === undefined || hash === null
           ? left === undefined && hash === null
           : isHashOf(left.bytes, hash) || isHashOf(bytesOf(values.encode(left.value)), hash);
+      if (!isCurrent && left !== undefined && left.bytes === undefined) subscribeAgain(record, left.value);
       if (!isCurrent)
         return node.drop(
           'superseded',

@@ -1,9 +1,12 @@
 /** Joins each stream record with the matching value from a table or a global table. */
 import { readBuffered, writeBuffered } from '../formats/buffered-record.ts';
-import { bytesOf, int32Key, timeKey } from '../formats/fields.ts';
+import { bytesOf, bytesOfKey, int32Key, timeAt, timeKey } from '../formats/fields.ts';
 import { DueEntries } from '../state/due-entries.ts';
+import { KeyValueStore } from '../state/key-value-store.ts';
+import { ReplacedValues } from '../state/replaced-values.ts';
+import type { EventTime } from '../task/event-time.ts';
 import type { Operator, ProcessorNode } from '../task/processor-node.ts';
-import { createRecord, type RecordHandler } from '../task/stream-record.ts';
+import { createRecord, type RecordHandler, storedContext } from '../task/stream-record.ts';
 import type { StoreSpec } from '../topology/store-plan.ts';
 import type { Mapper } from './stateless.ts';
 import type { Joiner } from './stream-join.ts';
@@ -36,7 +39,19 @@ export function lookupJoin({ valueGetter, joiner, isLeft, keyOf, grace }: Lookup
       if (found !== undefined || isLeft)
         node.forward(createRecord(key, joiner(value, found?.value ?? null, key) ?? null, timestamp, record.headers));
     };
-    return grace === undefined ? join : delayed(node, grace, join);
+    const { task } = node;
+    const isTimed = ({ layout, isGlobal }: StoreSpec): boolean =>
+      layout.kind === 'versioned' || (layout.kind === 'key-value' && !isGlobal && task.hasTimedInputs);
+    const stores = valueGetter.stores.filter(isTimed).map((spec) => task.store(spec));
+    if (stores.length === 0) return join;
+
+    // The table keeps its earlier values for records that are still on their way.
+    const time = node.eventTime(`${grace?.store.name ?? node.name}#0`);
+    for (const store of stores) {
+      store.users.push(time);
+      if (store instanceof KeyValueStore) store.replaced ??= new ReplacedValues();
+    }
+    return grace === undefined ? join : delayed(node, grace, time, join);
   };
 }
 
@@ -44,17 +59,22 @@ export function lookupJoin({ valueGetter, joiner, isLeft, keyOf, grace }: Lookup
  * Buffers stream records for the grace period before joining them, so that the join sees table updates that arrive
  * late. A buffer key is: the byte 0, timestamp (8 bytes), record key, sequence number (4 bytes).
  */
-function delayed(node: ProcessorNode, { store: spec, graceMs, idleMs }: Grace, join: RecordHandler): RecordHandler {
+function delayed(
+  node: ProcessorNode,
+  { store: spec, graceMs, idleMs }: Grace,
+  time: EventTime,
+  join: RecordHandler,
+): RecordHandler {
   const { task } = node;
   const store = task.store(spec);
   const due = new DueEntries(store.bytes, '\0', 0);
-  const time = task.time(`${spec.name}#0`);
   let counter = 0;
 
   const joinDue = (): boolean => {
     for (const [id, buffered] of due.take(time.ms - graceMs)) {
-      const { topic, offset, timestamp, headers, value } = readBuffered(buffered);
-      node.resume({ topic, offset, record: undefined }, { timestamp, headers }, () =>
+      const entry = readBuffered(buffered);
+      const { timestamp, headers, value } = entry;
+      node.resume(storedContext(entry, bytesOfKey(id.slice(9, -4)), value, entry), entry, () =>
         join(createRecord(store.key.decodeKey(id.slice(9, -4)), store.value.decode(value!), timestamp, headers)),
       );
       store.bytes.put(id, null);
@@ -62,7 +82,13 @@ function delayed(node: ProcessorNode, { store: spec, graceMs, idleMs }: Grace, j
     }
     return due.mayHaveDue(time.ms - graceMs);
   };
-  if (idleMs !== undefined) task.idleTimes.unshift({ afterMs: idleMs, time, onAdvanced: () => task.start(joinDue) });
+  task.addResumable(joinDue);
+  time.idleMs = idleMs;
+  time.onAdvanced = () => task.start(joinDue);
+  time.findOldestHeld = () => {
+    const [first] = store.bytes.range('', undefined, false, 1);
+    return first === undefined ? Number.POSITIVE_INFINITY : timeAt(first[0], 1);
+  };
 
   return (record) => {
     const { timestamp, headers } = record;
@@ -88,7 +114,7 @@ function delayed(node: ProcessorNode, { store: spec, graceMs, idleMs }: Grace, j
 
     store.bytes.put(prefix + int32Key(counter), buffered);
     store.send(prefix + int32Key(counter), buffered, Math.floor(task.nowMs));
-    time.ms = Math.max(time.ms, timestamp);
+    time.observe(timestamp);
     due.notice(timestamp);
     task.start(joinDue);
   };

@@ -73,7 +73,7 @@ export function processor(spec: ProcessorSpec): Operator {
     const timers = spec.timers.map(({ everyMs, by, run }): Timer => {
       const receive = (record: StreamRecord): void =>
         backlog.forEach(node, record, requireIterable(run(createContext(record)) ?? []), (result) =>
-          node.forward(toStreamRecord(result as Result, record)),
+          node.forward(toStreamRecord(task, result as Result, record)),
         );
       const fire = backlog.inOrder(node, node.guard(receive));
       return { everyMs, by, fire: (timeMs) => fire(createRecord(null, null, Math.floor(timeMs), NO_HEADERS)) };
@@ -85,15 +85,17 @@ export function processor(spec: ProcessorSpec): Operator {
         node.forward(
           spec.keepsKey
             ? createRecord(record.key, result ?? null, record.timestamp, record.headers)
-            : toStreamRecord(result as Result, record),
+            : toStreamRecord(task, result as Result, record),
         );
     });
   };
 }
 
-function toStreamRecord(result: Result, cause: StreamRecord): StreamRecord {
+function toStreamRecord(task: TaskContext, result: Result, cause: StreamRecord): StreamRecord {
   const { key, value, timestamp = cause.timestamp, headers = cause.headers } = requireKeyValue(result);
-  return createRecord(key ?? null, value ?? null, requireTimestamp(timestamp), headers);
+  requireTimestamp(timestamp);
+  if (task.hasChangelogs) task.limits.checkTimestamp(timestamp);
+  return createRecord(key ?? null, value ?? null, timestamp, headers);
 }
 
 function requireTimestamp(timeMs: number): number {
@@ -114,6 +116,11 @@ function checkWorking({ isWorking }: TaskContext): void {
 
 function createWriter(node: ProcessorNode, spec: StoreSpec, current: Current): object {
   const store = node.task.store<KeyValueStore | VersionedStore | WindowStore>(spec);
+  store.users.push({
+    get limitMs() {
+      return node.task.retentionLimitMs;
+    },
+  });
   if (store instanceof KeyValueStore) return keyValueWriter(node.task, store, current);
   return store instanceof VersionedStore ? versionedWriter(node, store, current) : windowWriter(node, store, current);
 }
@@ -145,9 +152,10 @@ function versionedWriter(
     ...versionedReader(store),
     set(key, value, timestamp = current.timestamp) {
       checkWorking(node.task);
+      node.task.limits.checkTimestamp(requireTimestamp(timestamp));
       const id = store.idOf(key);
       const timestamped = value === null ? null : store.value.encodeTimestamped(value, timestamp);
-      const isTaken = store.write(id, timestamped, requireTimestamp(timestamp)) !== 'expired';
+      const isTaken = store.write(id, timestamped, timestamp) !== 'expired';
       store.log(id, timestamped, timestamp);
       if (!isTaken)
         node.task.drop(node.name, 'expired', timestamp, `it is older than the history of ${store.plan.name}`);
@@ -165,6 +173,7 @@ function windowWriter(
     checkWorking(node.task);
     const { timestamp } = current;
     const timestamped = value === null ? null : store.value.encodeTimestamped(value, timestamp);
+    store.checkSize(id.length + (timestamped?.length ?? 0));
     store.log(id, timestamped, timestamp);
     if (timestamped === null || store.timeOf(id) >= store.liveFromMs) store.write(id, timestamped, timestamp, true);
     else

@@ -1,7 +1,8 @@
 import { Buffer } from 'node:buffer';
 import type { ByteKey } from '../state/byte-store.ts';
+import type { RecordContext } from '../task/stream-record.ts';
 import type { Cache, TaskContext } from '../task/task-context.ts';
-import type { Header } from '../task/task-ports.ts';
+import type { Header, InputRecord } from '../task/task-ports.ts';
 
 /** The latest update of a key, which has not yet been written to the changelog or forwarded downstream. */
 export interface Update {
@@ -15,8 +16,8 @@ export interface Update {
   timestamp: number;
   loggedAt: number;
   headers: readonly Header[];
-  topic: string;
-  offset: number;
+  /** The input record that has caused the update. Its bytes are kept only if they can become a dead letter. */
+  recordContext: RecordContext;
   size: number;
   older: Update | undefined;
   newer: Update | undefined;
@@ -33,14 +34,20 @@ const OVERHEAD_SIZE = 300;
  */
 export class RecordCache implements Cache {
   readonly #task: TaskContext;
+  readonly #keepsInputs: boolean;
   readonly #publish: (update: Update) => void;
   readonly #updates = new Map<ByteKey, Update>();
   #oldest: Update | undefined;
   #newest: Update | undefined;
 
-  constructor(task: TaskContext, publish: (update: Update) => void) {
+  constructor(task: TaskContext, keepsInputs: boolean, publish: (update: Update) => void) {
     this.#task = task;
+    this.#keepsInputs = keepsInputs;
     this.#publish = publish;
+  }
+
+  get isEmpty(): boolean {
+    return this.#oldest === undefined;
   }
 
   put(
@@ -62,8 +69,7 @@ export class RecordCache implements Cache {
         timestamp,
         loggedAt,
         headers,
-        topic: '',
-        offset: 0,
+        recordContext: task.recordContext,
         size: 0,
         older: undefined,
         newer: undefined,
@@ -75,13 +81,14 @@ export class RecordCache implements Cache {
     update.timestamped = timestamped;
     update.timestamp = timestamp;
     update.loggedAt = loggedAt;
-    update.topic = task.recordContext.topic;
-    update.offset = task.recordContext.offset;
     update.size = OVERHEAD_SIZE + id.length + (timestamped?.length ?? 0) + (update.before?.length ?? 0);
 
-    // Copy the header values. They are views into the fetch response, and would keep all of it in memory.
-    update.headers =
-      headers.length === 0 ? headers : headers.map(({ key, value }) => ({ key, value: value && Buffer.from(value) }));
+    // Copy the bytes. They are views into the fetch response, and would keep all of it in memory.
+    const { topic, offset, record } = task.recordContext;
+    const input = this.#keepsInputs && record !== undefined ? copyRecord(record) : undefined;
+    update.recordContext = { topic, offset, record: input };
+    update.headers = copyHeaders(headers);
+    if (input !== undefined) update.size += (input.keyBytes?.length ?? 0) + (input.valueBytes?.length ?? 0);
     for (const { value } of headers) update.size += OVERHEAD_SIZE + (value?.length ?? 0);
     task.cachedBytes += update.size;
     update.older = this.#newest;
@@ -108,4 +115,20 @@ export class RecordCache implements Cache {
     else newer.older = older;
     this.#task.cachedBytes -= size;
   }
+}
+
+const copyOf = (bytes: Uint8Array | null): Uint8Array | null => bytes && Buffer.from(bytes);
+
+function copyHeaders(headers: readonly Header[]): readonly Header[] {
+  return headers.length === 0 ? headers : headers.map(({ key, value }) => ({ key, value: copyOf(value) }));
+}
+
+function copyRecord({ offset, timestamp, keyBytes, valueBytes, headers }: InputRecord): InputRecord {
+  return {
+    offset,
+    timestamp,
+    keyBytes: copyOf(keyBytes),
+    valueBytes: copyOf(valueBytes),
+    headers: copyHeaders(headers),
+  };
 }

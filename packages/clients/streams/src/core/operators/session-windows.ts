@@ -41,20 +41,16 @@ export function sessionWindows(spec: WindowSpec, gapMs: number, merge: Adder): O
         // session.
         value = requireAggregate(add(value, record.value, key));
         const encoded = writer.encode(value, timestamp);
+        const id = store.idAt(keyBytes, end, timeKey(start));
+        store.checkSize(id.length + (encoded?.length ?? 0));
         if (start !== end)
-          for (const [id, before] of merged) {
-            const session = store.windowOf(id, key);
-            writer.update(id, before, createRecord(session, null, session.end, headers), timestamp);
+          for (const [oldId, before] of merged) {
+            const session = store.windowOf(oldId, key);
+            writer.update(oldId, before, createRecord(session, null, session.end, headers), timestamp);
           }
 
         const before = start === end ? merged[0]?.[1] : undefined;
-        writer.update(
-          store.idAt(keyBytes, end, timeKey(start)),
-          before,
-          createRecord({ key, start, end }, value, end, headers),
-          timestamp,
-          encoded,
-        );
+        writer.update(id, before, createRecord({ key, start, end }, value, end, headers), timestamp, encoded);
       }
 
       results.finish(record.headers);

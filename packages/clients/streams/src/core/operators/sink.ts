@@ -37,6 +37,7 @@ export function sink(spec: SinkSpec): Operator {
     const windowSize = spec.usesInnerKey ? ((spec.key as SerdeTraits).windowSize ?? 0) : 0;
     task.prepare(spec.key, topic, true, 'write');
     task.prepare(spec.value, topic, false, 'write');
+    const isRouted = !spec.topic.isInternal && (spec.route ?? spec.partition) !== undefined;
     let headers: readonly Header[];
 
     const serialize = (serde: Serde<unknown>, value: unknown, context: SerdeContext): Field | null => {
@@ -64,6 +65,7 @@ export function sink(spec: SinkSpec): Operator {
         value,
         headers,
         timestamp: record.timestamp,
+        isRouted,
       };
     };
 

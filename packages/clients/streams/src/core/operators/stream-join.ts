@@ -2,15 +2,15 @@
  * The windowed stream-stream join. Each side keeps its records in a window store, and looks for matches in the other
  * side's store.
  */
-import { timeAt } from '../formats/fields.ts';
+import { bytesOfKey, sizeOfHeaders, timeAt } from '../formats/fields.ts';
 import { isLeftKey, readUnmatched, recordKeyOf, unmatchedKey, withUnmatched } from '../formats/unmatched.ts';
 import type { ByteKey } from '../state/byte-store.ts';
 import { PAGE_LENGTH, type StateStore } from '../state/state-store.ts';
 import type { WindowStore } from '../state/window-store.ts';
 import { Backlog } from '../task/backlog.ts';
+import type { EventTime } from '../task/event-time.ts';
 import type { Operator, ProcessorNode } from '../task/processor-node.ts';
-import { createRecord, NO_HEADERS, type StreamRecord } from '../task/stream-record.ts';
-import type { CommittedTime } from '../task/task-context.ts';
+import { createRecord, NO_HEADERS, type StreamRecord, storedContext } from '../task/stream-record.ts';
 import type { StoreSpec } from '../topology/store-plan.ts';
 
 export type Joiner = (left: unknown, right: unknown, key: unknown) => unknown;
@@ -42,8 +42,9 @@ export function joinWindow(spec: StreamJoinSpec, isLeft: boolean): Operator {
       if (key === null) return node.forward(record);
       const keyBytes = store.key.encodeKey(key);
       const timestamped = value === null ? null : store.value.encodeTimestamped(value, timestamp);
-      node.forward(record);
       const id = store.nextId(keyBytes, timestamp);
+      store.checkSize(id.length + (timestamped?.length ?? 0) + sizeOfHeaders(record.headers));
+      node.forward(record);
       store.log(id, timestamped, timestamp, record.headers);
       if (timestamped === null) return;
       if (timestamp < store.liveFromMs)
@@ -62,18 +63,20 @@ export function joinSide(spec: StreamJoinSpec, isLeft: boolean): Operator {
 
   return (node) => {
     const others = node.task.store<WindowStore>(isLeft ? spec.right : spec.left);
+    const time = node.eventTime(`${(spec.unmatched ?? spec.left).name}#0`);
+    others.users.push(time);
     const unmatched =
-      spec.unmatched && node.task.shared(`join ${spec.unmatched.name}`, () => new UnmatchedRecords(spec, node));
+      spec.unmatched && node.task.shared(`join ${spec.unmatched.name}`, () => new UnmatchedRecords(spec, node, time));
     const backlog = Backlog.of(node, spec.left.name);
 
     return (record) => {
       const { key, value, timestamp, headers } = record;
-      const timeMs = unmatched?.observe(timestamp) ?? timestamp;
+      const timeMs = time.observe(timestamp);
       if (isOuter && key === null && value !== null)
         return node.forward(createRecord(key, join(value, null, key) ?? null, timestamp, headers));
       if (node.dropIfNull(record, true)) return;
 
-      if (timestamp === timeMs) unmatched?.emitClosed(record, aheadMs);
+      if (timestamp >= timeMs) unmatched?.emitClosed(record, aheadMs);
       const keyBytes = others.key.encodeKey(key);
       let isUnmatched = true;
 
@@ -104,6 +107,16 @@ export function joinSide(spec: StreamJoinSpec, isLeft: boolean): Operator {
   };
 }
 
+/** A scan for unmatched records whose windows have closed. */
+interface Search {
+  cursor: ByteKey;
+  isLeftOpen: boolean;
+  isRightOpen: boolean;
+  readonly cause: Pick<StreamRecord, 'timestamp' | 'headers'>;
+}
+
+const newSearch = (cause: Search['cause']): Search => ({ cursor: '', isLeftOpen: false, isRightOpen: false, cause });
+
 /**
  * The records of a left or outer join that have no match yet. When a record's join window closes, it is emitted once,
  * joined with null.
@@ -112,42 +125,26 @@ class UnmatchedRecords {
   readonly #spec: StreamJoinSpec;
   readonly #node: ProcessorNode;
   readonly #store: StateStore;
-  readonly #time: CommittedTime;
+  readonly #time: EventTime;
   /**
    * The timestamp from which the next scan of the store continues. It moves back when a record with an earlier
    * timestamp is added. As in Java, the next scan runs once the join window of this timestamp has closed.
    */
   #searchFromMs: number;
-  #search:
-    | {
-        cursor: ByteKey;
-        isLeftOpen: boolean;
-        isRightOpen: boolean;
-        readonly cause: Pick<StreamRecord, 'timestamp' | 'headers'>;
-      }
-    | undefined;
+  #search: Search | undefined;
 
-  constructor(spec: StreamJoinSpec, node: ProcessorNode) {
+  constructor(spec: StreamJoinSpec, node: ProcessorNode, time: EventTime) {
     const { task } = node;
     this.#spec = spec;
     this.#node = node;
     this.#store = task.store(spec.unmatched!);
-    const [first] = this.#store.bytes.range('', undefined, false, 1);
-    this.#searchFromMs = first === undefined ? Number.POSITIVE_INFINITY : timeAt(first[0], 0);
-    const time = task.time(`${spec.unmatched!.name}#0`);
+    this.#searchFromMs = this.#findOldest();
     this.#time = time;
-    if (spec.idleMs !== undefined)
-      task.idleTimes.unshift({
-        afterMs: spec.idleMs,
-        time,
-        onAdvanced: () => this.#begin({ timestamp: time.ms, headers: NO_HEADERS }),
-      });
-  }
-
-  /** Advances the join's stream time to `timestamp` if that is later, and returns the stream time. */
-  observe(timestamp: number): number {
-    this.#time.ms = Math.max(this.#time.ms, timestamp);
-    return this.#time.ms;
+    time.idleMs = spec.idleMs;
+    time.findOldestHeld = () => this.#findOldest();
+    time.onAdvanced = () => this.#begin({ timestamp: time.ms, headers: NO_HEADERS });
+    if (time.ms >= 0) this.#search = newSearch({ timestamp: time.ms, headers: NO_HEADERS });
+    task.addResumable(this.#searchPage);
   }
 
   add(key: ByteKey, isLeft: boolean, { value, timestamp }: StreamRecord): void {
@@ -168,9 +165,14 @@ class UnmatchedRecords {
     if (this.#searchFromMs + aheadMs + this.#spec.graceMs < this.#time.ms) this.#begin(cause);
   }
 
+  #findOldest(): number {
+    const [first] = this.#store.bytes.range('', undefined, false, 1);
+    return first === undefined ? Number.POSITIVE_INFINITY : timeAt(first[0], 0);
+  }
+
   #begin(cause: Pick<StreamRecord, 'timestamp' | 'headers'>): void {
     this.#searchFromMs = Number.POSITIVE_INFINITY;
-    this.#search = { cursor: '', isLeftOpen: false, isRightOpen: false, cause };
+    this.#search = newSearch(cause);
     this.#node.task.start(this.#searchPage);
   }
 
@@ -213,8 +215,12 @@ class UnmatchedRecords {
     const isLeft = isLeftKey(id);
     const side = this.#windowStore(isLeft);
     const [timestamp, { headers }] = [timeAt(id, 0), cause];
+    const [place, entry] = [
+      { topic: side.plan.serdeTopic, offset: -1 },
+      { timestamp, headers },
+    ];
     for (const bytes of readUnmatched(list))
-      node.resume({ ...node.task.recordContext, record: undefined }, { timestamp, headers }, () => {
+      node.resume(storedContext(place, bytesOfKey(recordKeyOf(id)), bytes, entry), entry, () => {
         const [key, value] = [side.key.decodeKey(recordKeyOf(id)), side.value.decode(bytes)];
         const joined = isLeft ? this.#spec.joiner(value, null, key) : this.#spec.joiner(null, value, key);
         node.forward(createRecord(key, joined ?? null, timestamp, headers));

@@ -3,15 +3,16 @@
  * its time limit expires.
  */
 import { type BufferedRecord, readBuffered, SUPPRESS_HEADERS, writeBuffered } from '../formats/buffered-record.ts';
-import { bytesOf } from '../formats/fields.ts';
+import { bytesOf, bytesOfKey, timeAt } from '../formats/fields.ts';
 import type { Windowed } from '../formats/serdes.ts';
 import type { ByteKey } from '../state/byte-store.ts';
 import { DueEntries } from '../state/due-entries.ts';
 import { scan } from '../state/state-store.ts';
 import type { SuppressStore } from '../state/suppress-store.ts';
+import type { EventTime } from '../task/event-time.ts';
 import type { Operator, ProcessorNode } from '../task/processor-node.ts';
-import { createRecord, type StreamRecord } from '../task/stream-record.ts';
-import type { Cache, CommittedTime } from '../task/task-context.ts';
+import { createRecord, type StreamRecord, storedContext } from '../task/stream-record.ts';
+import type { Cache } from '../task/task-context.ts';
 import type { StoreSpec } from '../topology/store-plan.ts';
 import type { ValueGetterSupplier } from './value-getter.ts';
 
@@ -44,8 +45,8 @@ export function suppress(spec: SuppressSpec): Operator {
 export function suppressValueGetter(parent: ValueGetterSupplier, spec: StoreSpec): ValueGetterSupplier {
   return {
     stores: [spec, ...parent.stores],
-    open(task) {
-      const [lookUp, store] = [parent.open(task), task.store<SuppressStore>(spec)];
+    open(task, seesExpired) {
+      const [lookUp, store] = [parent.open(task, seesExpired), task.store<SuppressStore>(spec)];
       return (key) => {
         const buffered = store.read(store.key.encodeKey(key));
         if (buffered === undefined) return lookUp(key);
@@ -61,7 +62,7 @@ class SuppressBuffer implements Cache {
   readonly #node: ProcessorNode;
   readonly #store: SuppressStore;
   readonly #due: DueEntries;
-  readonly #time: CommittedTime;
+  readonly #time: EventTime;
   readonly #unlogged = new Set<ByteKey>();
   /** The number of buffered keys. Restored keys are counted only if `maxKeys` is set. */
   #keyCount = 0;
@@ -72,18 +73,24 @@ class SuppressBuffer implements Cache {
     this.#node = node;
     this.#store = task.store(spec.store);
     this.#due = new DueEntries(this.#store.bytes, 't', 0);
-    this.#time = task.time(`${spec.store.name}#0`);
+    this.#time = node.eventTime(`${spec.store.name}#0`);
     if (spec.maxKeys !== undefined) for (const _ of scan(this.#store.bytes, 't', 'u')) this.#keyCount++;
     task.caches.unshift(this);
-    if (spec.idleMs !== undefined)
-      task.idleTimes.unshift({ afterMs: spec.idleMs, time: this.#time, onAdvanced: () => task.start(this.#emitDue) });
+    task.addResumable(this.#emitDue);
+    this.#time.idleMs = spec.idleMs;
+    this.#time.onAdvanced = () => task.start(this.#emitDue);
+    this.#time.findOldestHeld = () => this.#findOldestHeld();
+  }
+
+  get isEmpty(): boolean {
+    return this.#unlogged.size === 0;
   }
 
   add(record: StreamRecord): void {
     const store = this.#store;
     const { task } = this.#node;
     const { timestamp, headers } = record;
-    this.#time.ms = Math.max(this.#time.ms, timestamp);
+    this.#time.observe(timestamp);
     const key = store.key.encodeKey(record.key);
     const before = store.read(key);
     const earlier = before && readBuffered(before);
@@ -123,6 +130,14 @@ class SuppressBuffer implements Cache {
     return flushed;
   }
 
+  #findOldestHeld(): number {
+    const [first] = this.#store.bytes.range('t', 'u', false, 1);
+    if (first === undefined) return Number.POSITIVE_INFINITY;
+    return this.#spec.isFinal
+      ? (this.#store.key.decodeKey(first[0].slice(9)) as Windowed<unknown>).start
+      : timeAt(first[0], 1);
+  }
+
   readonly #emitDue = (): boolean => {
     const { waitMs, maxKeys = Number.POSITIVE_INFINITY } = this.#spec;
     const upToMs = this.#time.ms - waitMs;
@@ -140,9 +155,10 @@ class SuppressBuffer implements Cache {
     store.write(key, null, buffered);
     this.#unlogged.add(key);
     this.#keyCount--;
+    this.#node.task.isDirty = true;
     const entry = readBuffered(buffered);
     if (entry.value === null && this.#spec.isFinal) return;
-    this.#node.resume({ topic: entry.topic, offset: entry.offset, record: undefined }, entry, () =>
+    this.#node.resume(storedContext(entry, bytesOfKey(key), entry.value, entry), entry, () =>
       this.#forward(key, entry),
     );
   }

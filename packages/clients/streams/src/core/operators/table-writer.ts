@@ -1,8 +1,9 @@
+import { bytesOfKey } from '../formats/fields.ts';
 import type { ByteKey } from '../state/byte-store.ts';
 import { KeyValueStore } from '../state/key-value-store.ts';
 import type { TableStore } from '../state/state-store.ts';
 import type { ProcessorNode } from '../task/processor-node.ts';
-import { createRecord, NO_HEADERS, type StreamRecord } from '../task/stream-record.ts';
+import { createRecord, NO_HEADERS, type StreamRecord, storedContext } from '../task/stream-record.ts';
 import type { StoreSpec } from '../topology/store-plan.ts';
 import { RecordCache, type Update } from './record-cache.ts';
 
@@ -50,7 +51,7 @@ export class TableWriter<S extends TableStore = TableStore> {
     this.#sendsOldValues = sendsOldValues;
     this.#forwards = forwards && node.children.length > 0;
     if (task.settings.cacheBytes > 0 && spec.layout.kind !== 'versioned') {
-      this.#cache = new RecordCache(task, (update) => this.#publish(update));
+      this.#cache = new RecordCache(task, this.#forwards && task.keepsInputs, (update) => this.#publish(update));
       task.caches.unshift(this.#cache);
     }
     if (!(store instanceof KeyValueStore) || store.ttlMs === undefined) return;
@@ -108,9 +109,9 @@ export class TableWriter<S extends TableStore = TableStore> {
     this.update(id, this.#sendsOldValues || this.#cache !== undefined ? this.read(id) : undefined, record);
   }
 
-  #publish({ id, before, timestamped, timestamp, loggedAt, headers, topic, offset }: Update): void {
+  #publish({ id, before, timestamped, timestamp, loggedAt, headers, recordContext }: Update): void {
     const { store } = this;
-    this.#node.resume({ topic, offset, record: undefined }, { timestamp, headers }, () => {
+    this.#node.resume(recordContext, { timestamp, headers }, () => {
       store.log(id, timestamped, loggedAt);
       if (!this.#forwards) return;
       this.#node.forward(
@@ -126,9 +127,12 @@ export class TableWriter<S extends TableStore = TableStore> {
   }
 
   #expire(id: ByteKey, timestamped: Uint8Array): void {
-    const { recordContext, streamTimeMs } = this.#node.task;
-    this.#node.resume(recordContext, { timestamp: streamTimeMs, headers: NO_HEADERS }, () =>
-      this.update(id, timestamped, createRecord(this.store.keyOf(id), null, streamTimeMs, NO_HEADERS)),
+    const { streamTimeMs } = this.#node.task;
+    const cause = { timestamp: streamTimeMs, headers: NO_HEADERS };
+    this.#node.resume(
+      storedContext({ topic: this.store.plan.serdeTopic, offset: -1 }, bytesOfKey(id), null, cause),
+      cause,
+      () => this.update(id, timestamped, createRecord(this.store.keyOf(id), null, streamTimeMs, NO_HEADERS)),
     );
   }
 

@@ -17,23 +17,25 @@ export interface ValueAndTimestamp {
   readonly bytes?: Uint8Array;
 }
 
-/** Looks up a key in a table. Only versioned tables use `asOfMs`; other tables return their latest value. */
+/** Looks up a key in a table. A table that keeps no earlier values ignores `asOfMs`, and returns its latest value. */
 export type ValueGetter = (key: unknown, asOfMs?: number) => ValueAndTimestamp | undefined;
 
 export interface ValueGetterSupplier {
   readonly stores: readonly StoreSpec[];
-  open(task: TaskContext): ValueGetter;
+  /** With `seesExpired`, a key whose TTL has passed is still found until its tombstone has been sent. */
+  open(task: TaskContext, seesExpired?: boolean): ValueGetter;
 }
 
 export function storeValueGetter(spec: StoreSpec): ValueGetterSupplier {
   return {
     stores: [spec],
-    open(task) {
+    open(task, seesExpired) {
       const store = task.store<TableStore>(spec);
       return (key, asOfMs = Number.POSITIVE_INFINITY) => {
         const id = store.idOf(key);
         let timestamped: Uint8Array | undefined;
-        if (store instanceof KeyValueStore) timestamped = store.readLive(id, task.streamTimeMs);
+        if (store instanceof KeyValueStore)
+          timestamped = store.readLive(id, seesExpired ? -1 : task.streamTimeMs, asOfMs);
         else timestamped = store instanceof VersionedStore ? store.readAsOf(id, asOfMs) : store.read(id);
         if (timestamped === undefined) return undefined;
         const bytes = withoutTimestamp(timestamped);
@@ -55,8 +57,8 @@ export function computedValueGetter(
 ): ValueGetterSupplier {
   return {
     stores: parent.stores,
-    open(task) {
-      const lookUp = parent.open(task);
+    open(task, seesExpired) {
+      const lookUp = parent.open(task, seesExpired);
       return (key, asOfMs) => {
         const found = lookUp(key, asOfMs);
         const value = found === undefined ? null : compute(found.value, key);

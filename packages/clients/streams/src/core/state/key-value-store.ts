@@ -1,6 +1,7 @@
-import { timestampOf, withoutTimestamp, withTimestamp } from '../formats/fields.ts';
+import { sizeOfHeaders, timestampOf, withoutTimestamp, withTimestamp } from '../formats/fields.ts';
 import type { Header } from '../task/task-ports.ts';
 import type { ByteEntry, ByteKey } from './byte-store.ts';
+import type { ReplacedValues } from './replaced-values.ts';
 import { PAGE_LENGTH, StateStore, type TableStore, type WriteOutcome } from './state-store.ts';
 
 /**
@@ -9,6 +10,8 @@ import { PAGE_LENGTH, StateStore, type TableStore, type WriteOutcome } from './s
  */
 export class KeyValueStore extends StateStore implements TableStore {
   readonly ttlMs = this.plan.layout.kind === 'key-value' ? this.plan.layout.ttlMs : undefined;
+  /** Set if a stream looks the table up behind a repartition. */
+  replaced: ReplacedValues | undefined;
   #cursor: ByteKey = '';
   #addedSinceSweep = 0;
   /**
@@ -22,9 +25,13 @@ export class KeyValueStore extends StateStore implements TableStore {
     return this.bytes.get(id);
   }
 
-  /** Like `read`, but treats an expired entry as absent even if the sweep has not deleted it yet. */
-  readLive(id: ByteKey, streamTimeMs: number): Uint8Array | undefined {
-    const timestamped = this.bytes.get(id);
+  /**
+   * Like `read`, but treats an expired entry as absent even if the sweep has not deleted it yet. It leaves out the
+   * updates after `asOfMs` as far as `replaced` has the earlier values.
+   */
+  readLive(id: ByteKey, streamTimeMs: number, asOfMs?: number): Uint8Array | undefined {
+    const later = asOfMs === undefined ? undefined : this.replaced?.findAfter(id, asOfMs);
+    const timestamped = later === undefined ? this.bytes.get(id) : later.before;
     return timestamped === undefined || this.hasExpired(timestamped, streamTimeMs) ? undefined : timestamped;
   }
 
@@ -33,7 +40,12 @@ export class KeyValueStore extends StateStore implements TableStore {
   }
 
   write(id: ByteKey, timestamped: Uint8Array | null, timestamp: number, isNew: boolean): WriteOutcome {
+    const { replaced } = this;
+    const limitMs = replaced === undefined ? timestamp : this.limited(timestamp);
+    const before = limitMs < timestamp ? this.bytes.get(id) : undefined;
     this.bytes.put(id, timestamped);
+    if (limitMs < timestamp) replaced!.add(id, timestamp, before);
+    replaced?.expire(limitMs);
     if (this.ttlMs === undefined || timestamped === null) return 'latest';
     if (isNew) this.#addedSinceSweep++;
     this.#oldestMs = Math.min(this.#oldestMs, timestamp);
@@ -48,6 +60,7 @@ export class KeyValueStore extends StateStore implements TableStore {
   /** Serializes a value, and writes it to both the store and the changelog. */
   put(id: ByteKey, value: unknown, timestamp: number, headers?: readonly Header[]): void {
     const timestamped = value === null ? null : this.value.encodeTimestamped(value, timestamp);
+    if (headers !== undefined) this.checkSize(id.length + (timestamped?.length ?? 0) + sizeOfHeaders(headers));
     this.write(id, timestamped, timestamp, true);
     this.send(id, timestamped && withoutTimestamp(timestamped), timestamp, headers);
   }

@@ -7,6 +7,12 @@ import { Codec } from './codec.ts';
 /** How many entries a long scan reads at a time. */
 export const PAGE_LENGTH = 256;
 
+/**
+ * Marks a changelog record that was written while its store kept entries beyond their retention, because the watermark
+ * was behind. Restoring such a record must not expire anything. Java ignores the header.
+ */
+export const AHEAD_HEADER: Header = { key: '__streams.ahead', value: null };
+
 /** Sends a record to the changelog. */
 export type ChangelogWriter = (
   key: ByteKey,
@@ -25,6 +31,13 @@ export class StateStore {
   readonly key: Codec;
   readonly value: Codec;
   readonly send: ChangelogWriter;
+  /**
+   * Throws if an entry with this many bytes is too large for the changelog. Each write is checked; call this first if a
+   * record has other effects before its write.
+   */
+  checkSize: (size: number) => void = () => undefined;
+  /** The times of the operators that use the store. Retention is counted back from the lowest of them at most. */
+  readonly users: { readonly limitMs: number }[] = [];
 
   constructor(plan: StorePlan, bytes: ByteStore, send: ChangelogWriter = () => undefined) {
     this.plan = plan;
@@ -34,9 +47,22 @@ export class StateStore {
     this.send = send;
   }
 
-  /** Applies a changelog record to the store. The store may keep `value` without copying it. */
-  restore(key: ByteKey, value: Uint8Array | null, _timestamp: number): void {
+  /**
+   * Applies a changelog record to the store. The store may keep `value` without copying it. `isAhead` says whether the
+   * record has `AHEAD_HEADER`.
+   */
+  restore(key: ByteKey, value: Uint8Array | null, _timestamp: number, _isAhead: boolean): void {
     this.bytes.put(key, value);
+  }
+
+  /** Reads again what the store remembers about its bytes, because another stage of the task has changed them. */
+  refresh(): void {}
+
+  /** Returns `timeMs`, but at most the limit of the store's users. */
+  protected limited(timeMs: number): number {
+    let limitMs = timeMs;
+    for (const user of this.users) limitMs = Math.min(limitMs, user.limitMs);
+    return limitMs;
   }
 }
 

@@ -8,7 +8,7 @@ import {
   withTimestamp,
 } from '../formats/fields.ts';
 import type { ByteEntry, ByteKey } from './byte-store.ts';
-import { StateStore, type TableStore, type WriteOutcome } from './state-store.ts';
+import { AHEAD_HEADER, StateStore, type TableStore, type WriteOutcome } from './state-store.ts';
 
 /** The key under which the store keeps the highest timestamp that it has seen. It sorts before all other keys. */
 const TIME_ID = '';
@@ -23,6 +23,16 @@ export class VersionedStore extends StateStore implements TableStore {
   #observedMs = timestampOf(this.bytes.get(TIME_ID) ?? withTimestamp(NO_BYTES, -1));
   #cursor: ByteKey = '\0';
   #writes = 0;
+  #isRestoringAhead = false;
+
+  /** The start of the history retention period. */
+  get #historyFromMs(): number {
+    return this.#isRestoringAhead ? -1 : this.limited(this.#observedMs) - this.#historyMs;
+  }
+
+  override refresh(): void {
+    this.#observedMs = timestampOf(this.bytes.get(TIME_ID) ?? withTimestamp(NO_BYTES, -1));
+  }
 
   read(id: ByteKey): Uint8Array | undefined {
     return this.readAsOf(id, Number.POSITIVE_INFINITY);
@@ -33,7 +43,7 @@ export class VersionedStore extends StateStore implements TableStore {
    * key's latest version can match.
    */
   readAsOf(id: ByteKey, timeMs: number): Uint8Array | undefined {
-    const isForgotten = timeMs < this.#observedMs - this.#historyMs;
+    const isForgotten = timeMs < this.#historyFromMs;
     const timestamped = this.#lastUpTo(id, isForgotten ? Number.POSITIVE_INFINITY : timeMs)?.[1];
     return timestamped === undefined || timestamped.length === 0 || timestampOf(timestamped) > timeMs
       ? undefined
@@ -41,19 +51,20 @@ export class VersionedStore extends StateStore implements TableStore {
   }
 
   write(id: ByteKey, timestamped: Uint8Array | null, timestamp: number): WriteOutcome {
-    if (timestamp < this.#observedMs - this.#historyMs) return 'expired';
+    if (timestamp < this.#historyFromMs) return 'expired';
     const versionId = int32Key(id.length) + id + timeKey(timestamp);
     const isLatest =
       timestamp >= this.#observedMs || (this.#lastUpTo(id, Number.POSITIVE_INFINITY)?.[0] ?? '') <= versionId;
+    this.bytes.put(versionId, timestamped ?? NO_BYTES);
     if (timestamp > this.#observedMs) this.bytes.put(TIME_ID, withTimestamp(NO_BYTES, timestamp));
     this.#observedMs = Math.max(this.#observedMs, timestamp);
-    this.bytes.put(versionId, timestamped ?? NO_BYTES);
     if (++this.#writes % WRITES_PER_SWEEP === 0) this.#sweep();
     return isLatest ? 'latest' : 'older';
   }
 
   log(id: ByteKey, timestamped: Uint8Array | null, timestamp: number): void {
-    this.send(id, timestamped && withoutTimestamp(timestamped), timestamp);
+    const headers = this.limited(this.#observedMs) < this.#observedMs ? [AHEAD_HEADER] : undefined;
+    this.send(id, timestamped && withoutTimestamp(timestamped), timestamp, headers);
   }
 
   idOf(key: unknown): ByteKey {
@@ -64,7 +75,8 @@ export class VersionedStore extends StateStore implements TableStore {
     return this.key.decodeKey(id);
   }
 
-  override restore(key: ByteKey, value: Uint8Array | null, timestamp: number): void {
+  override restore(key: ByteKey, value: Uint8Array | null, timestamp: number, isAhead: boolean): void {
+    this.#isRestoringAhead = isAhead;
     this.write(key, value && withTimestamp(value, timestamp), timestamp);
   }
 
@@ -80,7 +92,7 @@ export class VersionedStore extends StateStore implements TableStore {
   #sweep(): void {
     const length = 3 * WRITES_PER_SWEEP;
     const page = this.bytes.range(this.#cursor, undefined, false, length);
-    const isOld = (id: ByteKey) => timeAt(id, id.length - 8) < this.#observedMs - this.#historyMs;
+    const isOld = (id: ByteKey) => timeAt(id, id.length - 8) < this.#historyFromMs;
     for (const [index, [id, value]] of page.entries()) {
       const next = page[index + 1]?.[0];
       const isReplaced = next !== undefined && next.slice(0, -8) === id.slice(0, -8) && isOld(next);

@@ -3,7 +3,7 @@ import type { Windowed } from '../formats/serdes.ts';
 import type { Header } from '../task/task-ports.ts';
 import type { ByteEntry, ByteKey } from './byte-store.ts';
 import { DueEntries } from './due-entries.ts';
-import { StateStore, scan, scanShortRange, type TableStore, type WriteOutcome } from './state-store.ts';
+import { AHEAD_HEADER, StateStore, scan, scanShortRange, type TableStore, type WriteOutcome } from './state-store.ts';
 
 const NO_COUNTER = int32Key(0);
 const ADDITIONS_PER_EXPIRY = 64;
@@ -29,6 +29,8 @@ const RESTORE_MARGIN_MS = 60_000;
 export class WindowStore extends StateStore implements TableStore {
   readonly #window = this.plan.layout.kind === 'window' ? this.plan.layout : undefined;
   readonly #retentionMs = 'retentionMs' in this.plan.layout ? Math.max(this.plan.layout.retentionMs, 1) : 1;
+  readonly #restoreMarginMs = Math.max(this.#retentionMs, RESTORE_MARGIN_MS);
+  readonly #isInclusive = 'isInclusive' in this.plan.layout && this.plan.layout.isInclusive;
   readonly #isByTime = this.#window?.order === 'time';
   readonly #suffixSize = this.#window === undefined ? 8 : this.#window.hasDuplicates ? 4 : 0;
   /** The highest window time in the store. As in Java, the retention period is counted back from this time. */
@@ -45,7 +47,11 @@ export class WindowStore extends StateStore implements TableStore {
 
   /** The earliest window time that is still within the retention period. */
   get liveFromMs(): number {
-    return this.observedMs - this.#retentionMs + 1;
+    return this.limited(this.observedMs) - this.#retentionMs + (this.#isInclusive ? 0 : 1);
+  }
+
+  override refresh(): void {
+    this.observedMs = Math.max(this.observedMs, this.#latestTime());
   }
 
   idAt(key: ByteKey, timeMs: number, suffix: ByteKey = ''): ByteKey {
@@ -78,6 +84,11 @@ export class WindowStore extends StateStore implements TableStore {
   firstKeys(count: number): ByteKey[] {
     const [from, to] = this.#isByTime ? ['t', 'u'] : ['k', 'l'];
     return this.bytes.range(from, to, false, count).map(([id]) => this.#keyBytesOf(id));
+  }
+
+  /** Returns the key of an entry as `windowed` or `sessionWindowed` serializes it. */
+  windowedKeyOf(id: ByteKey): ByteKey {
+    return this.#keyBytesOf(id) + (this.#isByTime ? id.slice(1, 9) : id.slice(-8 - this.#suffixSize));
   }
 
   windowOf<Key>(id: ByteKey, key: Key): Windowed<Key> {
@@ -118,22 +129,23 @@ export class WindowStore extends StateStore implements TableStore {
   }
 
   log(id: ByteKey, timestamped: Uint8Array | null, timestamp: number, headers?: readonly Header[]): void {
-    const timeSuffix = this.#isByTime ? id.slice(1, 9) : id.slice(-8 - this.#suffixSize);
+    const latestMs = Math.max(this.observedMs, this.timeOf(id));
+    const isAhead = latestMs - this.#restoreMarginMs > this.limited(latestMs);
     this.send(
-      this.#keyBytesOf(id) + timeSuffix + (this.#suffixSize === 0 ? NO_COUNTER : ''),
+      this.windowedKeyOf(id) + (this.#suffixSize === 0 ? NO_COUNTER : ''),
       timestamped && withoutTimestamp(timestamped),
       timestamp,
-      headers,
+      isAhead ? [...(headers ?? []), AHEAD_HEADER] : headers,
     );
   }
 
-  override restore(key: ByteKey, value: Uint8Array | null, timestamp: number): void {
+  override restore(key: ByteKey, value: Uint8Array | null, timestamp: number, isAhead: boolean): void {
     if (value === null && this.#window?.hasDuplicates) return;
     const timePosition = key.length - (this.#window === undefined ? 16 : 12);
     const suffix = this.#suffixSize === 0 ? '' : key.slice(-this.#suffixSize);
     const id = this.idAt(key.slice(0, timePosition), timeAt(key, timePosition), suffix);
     this.write(id, value && withTimestamp(value, timestamp), timestamp, true);
-    this.expire(Math.max(this.#retentionMs, RESTORE_MARGIN_MS));
+    if (!isAhead) this.expire(this.#restoreMarginMs);
   }
 
   /**

@@ -5,15 +5,24 @@
 import { Buffer } from 'node:buffer';
 import { stackOf } from '@skarab/base';
 import { messageOf, StreamsError } from '../streams-error.ts';
-import type { ErrorHandler, OutgoingRecord, RecordFailure, RecordMetadata, TaskSettings } from './task-ports.ts';
+import type {
+  ErrorHandler,
+  Header,
+  OutgoingRecord,
+  RecordFailure,
+  RecordMetadata,
+  TaskSettings,
+} from './task-ports.ts';
 
 const CODES = { decode: 'DESERIALIZATION', process: 'PROCESSING', produce: 'PRODUCTION' };
 const VERBS = { decode: 'decode', process: 'process', produce: 'write the result of' };
 /** Error headers are truncated to this length, so that a DLQ record is unlikely to exceed the broker's size limit. */
 const MAX_HEADER_LENGTH = 4096;
+const SHORT_HEADER_LENGTH = 256;
 
 export function describeInput({ topic, partition, offset }: RecordMetadata): string {
-  return offset < 0 ? `a timer of partition ${partition}` : `the record of ${topic}-${partition} at offset ${offset}`;
+  if (offset >= 0) return `the record of ${topic}-${partition} at offset ${offset}`;
+  return topic === '' ? `a timer of partition ${partition}` : `an entry of the store behind ${topic}-${partition}`;
 }
 
 export function describeFailure(failure: RecordFailure): string {
@@ -39,31 +48,42 @@ export function checkDecision(decision: unknown, failure: RecordFailure): void {
   throw new StreamsError(CODES[failure.stage], `${describeFailure(failure)}. ${advice}`, { cause: failure.error });
 }
 
-/** Builds the DLQ record: the input record, with Java's `__streams.errors.*` headers appended. */
-export function buildDlqRecord(failure: RecordFailure, topic: string): OutgoingRecord {
-  const { error, key, value, timestamp } = failure;
-  const facts = {
-    exception: error instanceof Error ? error.name : typeof error,
-    message: messageOf(error),
-    stacktrace: stackOf(error),
-    topic: failure.topic,
-    partition: String(failure.partition),
-    offset: String(failure.offset),
-  };
+/** Serializes the key or value of a record that has no serialized form, as well as that is possible. */
+export function toBytes(field: unknown): Uint8Array | null {
+  if (field === null || field === undefined) return null;
+  if (field instanceof Uint8Array || typeof field === 'string') return Buffer.from(field);
+  try {
+    return Buffer.from(JSON.stringify(field, (_, part) => (typeof part === 'bigint' ? String(part) : part)));
+  } catch {
+    return Buffer.from(Object.prototype.toString.call(field));
+  }
+}
 
-  const added = Object.entries(facts).map(([name, text]) => ({
-    key: `__streams.errors.${name}`,
-    value: Buffer.from(text.slice(0, MAX_HEADER_LENGTH)),
-  }));
-  const headers = [...failure.headers, ...added];
+/**
+ * Builds the forms of a DLQ record, from the most complete to the smallest. The first is the input record with Java's
+ * `__streams.errors.*` headers appended. The others are for a record that is too large with them.
+ *
+ * Their timestamp is the time of the failure, because the record's own timestamp may be what a broker has rejected.
+ */
+export function buildDlqRecords(failure: RecordFailure, topic: string, nowMs: number): OutgoingRecord[] {
+  const { error, key, value, headers: own } = failure;
+  const toHeaders = (facts: Record<string, string>, maxLength: number): Header[] =>
+    Object.entries(facts).map(([name, text]) => ({
+      key: `__streams.errors.${name}`,
+      value: Buffer.from(text.slice(0, maxLength)),
+    }));
 
-  return {
-    topic,
-    partition: undefined,
-    partitionKey: undefined,
-    key,
-    value,
-    headers,
-    timestamp: Math.max(timestamp, 0),
-  };
+  const cause = { exception: error instanceof Error ? error.name : typeof error, message: messageOf(error) };
+  const place = { topic: failure.topic, partition: String(failure.partition), offset: String(failure.offset) };
+  const full = toHeaders({ ...cause, stacktrace: stackOf(error), ...place }, MAX_HEADER_LENGTH);
+  const short = toHeaders({ ...cause, ...place }, SHORT_HEADER_LENGTH);
+  const without = (omitted: string) => [...short, ...toHeaders({ omitted }, SHORT_HEADER_LENGTH)];
+
+  return [
+    { key, value, headers: [...own, ...full] },
+    { key, value, headers: [...own, ...short] },
+    { key, value, headers: own },
+    { key, value: null, headers: [...own, ...without('value')] },
+    { key: null, value: null, headers: without('key, value, headers') },
+  ].map((form) => ({ topic, partition: undefined, partitionKey: undefined, timestamp: Math.floor(nowMs), ...form }));
 }

@@ -1,3 +1,4 @@
+import type { EventTime } from './event-time.ts';
 import type { RecordContext, RecordHandler, StreamRecord } from './stream-record.ts';
 import type { TaskContext } from './task-context.ts';
 import type { DropReason } from './task-ports.ts';
@@ -23,6 +24,11 @@ export class ProcessorNode {
         : (record) => {
             for (const child of children) child(record);
           };
+  }
+
+  /** Returns the stream time that is committed under `name`. Nodes that pass the same name share it. */
+  eventTime(name: string): EventTime {
+    return this.task.eventTime(name, this.name);
   }
 
   /** Wraps a record handler so that its errors go to the error handler, attributed to this node. */

@@ -3,13 +3,20 @@ import type { SerdeTraits } from '../formats/serdes.ts';
 import type { Source } from '../topology/graph-node.ts';
 import type { ProcessorNode } from './processor-node.ts';
 import { createRecord, NO_HEADERS, type RecordContext, type StreamRecord } from './stream-record.ts';
+import type { TaskContext } from './task-context.ts';
 import type { Header, InputRecord } from './task-ports.ts';
+import type { UpstreamWatermark } from './upstream-watermark.ts';
 
 /**
  * A `future-timestamp` event is reported if a record's timestamp is more than this far ahead of both the wall clock and
  * the partition time. The value matches the broker's default limit for future timestamps.
  */
 const MAX_AHEAD_MS = 3_600_000;
+
+/** Whether a timestamp must come from a wrong clock. The test driver's clock says nothing about that. */
+export function isFarAhead({ nowMs, settings }: TaskContext, timestamp: number): boolean {
+  return timestamp - MAX_AHEAD_MS > nowMs && !settings.isSequential;
+}
 
 /** The fetched records of one input partition of a task. Only the record at the head is deserialized. */
 export class RecordQueue implements HeaderSource {
@@ -29,8 +36,12 @@ export class RecordQueue implements HeaderSource {
   /** The offset after the last record that was added, or -1 if it is unknown. */
   position = -1;
   lag: number | undefined;
-  /** The partition time: the highest timestamp processed from this queue. */
+  /** The highest timestamp processed from this queue. */
   timeMs = -1;
+  /** The partition time. It leaves out timestamps that are far ahead, so that a wrong clock moves no watermark. */
+  eventTimeMs = -1;
+  /** Set for a repartition topic whose readers wait for the tasks that write it. */
+  upstream: UpstreamWatermark | undefined;
   /**
    * When the queue was first seen to be empty while its partition had no lag. `max.task.idle.ms` counts from this time.
    */
@@ -91,12 +102,12 @@ export class RecordQueue implements HeaderSource {
     const { timestamp } = record;
     if (timestamp > this.timeMs) {
       if (timestamp - MAX_AHEAD_MS > Math.max(task.nowMs, this.timeMs)) {
-        const message = `a record of ${this.topic} is ${timestamp - task.nowMs} ms ahead of the clock; it closes all earlier windows, whose records are then late`;
+        const message = `a record of ${this.topic} is ${timestamp - task.nowMs} ms ahead of the clock; it can close all earlier windows, whose records are then late`;
         task.report('future-timestamp', name, undefined, timestamp, message);
       }
       this.timeMs = timestamp;
-      if (timestamp > task.streamTimeMs) task.streamTimeMs = timestamp;
     }
+    if (timestamp > this.eventTimeMs && !isFarAhead(task, timestamp)) this.eventTimeMs = timestamp;
     if (task.trace === undefined) forward(record);
     else task.trace(task.recordContext.record!, () => forward(record));
   }
@@ -127,16 +138,28 @@ export class RecordQueue implements HeaderSource {
     const { source } = this;
     const key = this.#field(source.key, inputRecord.keyBytes, this.#keyContext);
     const value = this.#field(source.value, inputRecord.valueBytes, this.#valueContext);
-    const { timestamp } = inputRecord;
-    if (source.extractor === undefined || (source.role === 'table' && (value === null || key === null))) {
-      if (timestamp < 0)
-        throw new RangeError('it has no timestamp; pass the option timestamp to take one from its value');
-      return createRecord(key, value, timestamp, this.#headers);
+    const timestamp = this.#timestampOf(inputRecord, key, value);
+    const { task, name } = this.#node;
+    if (timestamp < 0) {
+      task.drop(name, 'invalid-timestamp', inputRecord.timestamp, `the option timestamp returned ${timestamp}`);
+      return undefined;
     }
-    const extracted = Math.floor(source.extractor(value, key, timestamp));
-    if (extracted >= 0 && Number.isSafeInteger(extracted)) return createRecord(key, value, extracted, this.#headers);
-    this.#node.task.drop(this.#node.name, 'invalid-timestamp', timestamp, `the option timestamp returned ${extracted}`);
-    return undefined;
+    if (task.hasChangelogs) task.limits.checkTimestamp(timestamp);
+    return createRecord(key, value, timestamp, this.#headers);
+  }
+
+  #timestampOf({ timestamp }: InputRecord, key: unknown, value: unknown): number {
+    const { extractor, role } = this.source;
+    if (extractor === undefined) {
+      if (timestamp >= 0) return timestamp;
+      throw new RangeError('it has no timestamp; pass the option timestamp to take one from its value');
+    }
+
+    // A tombstone has no value to take a time from. In a backfill, Kafka's timestamp would be far ahead of the rows.
+    if (role === 'table' && (value === null || key === null)) return Math.max(this.eventTimeMs, 0);
+    const extracted = extractor(value, key, timestamp);
+    if (extracted !== null && Number.isSafeInteger(Math.floor(extracted))) return Math.floor(extracted);
+    throw new RangeError(`the option timestamp must return milliseconds since the epoch, but returned ${extracted}`);
   }
 
   #field(serde: Serde<unknown>, bytes: Uint8Array | null, context: SerdeContext): unknown {

@@ -17,10 +17,7 @@ export interface StreamRecord {
 
 export type RecordHandler = (record: StreamRecord) => void;
 
-/**
- * Identifies the input record that caused the current work. `record` is undefined if the work was deferred in a cache
- * or a store.
- */
+/** Identifies the input record or the store entry that caused the current work. A timer has no `record`. */
 export interface RecordContext {
   readonly topic: string;
   readonly offset: number;
@@ -29,6 +26,16 @@ export interface RecordContext {
 
 export const NO_HEADERS: readonly Header[] = Object.freeze([]);
 export const TIMER_CONTEXT: RecordContext = { topic: '', offset: -1, record: undefined };
+
+/** Returns the context for a result that comes from a store, where the input record is no longer at hand. */
+export function storedContext(
+  { topic, offset }: Pick<RecordContext, 'topic' | 'offset'>,
+  keyBytes: Uint8Array,
+  valueBytes: Uint8Array | null,
+  { timestamp, headers }: Pick<StreamRecord, 'timestamp' | 'headers'>,
+): RecordContext {
+  return { topic, offset, record: { offset, timestamp, keyBytes, valueBytes, headers } };
+}
 
 /** Creates a record. All records are created here, so that V8 gives them the same hidden class. */
 export function createRecord(

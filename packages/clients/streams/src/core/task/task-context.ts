@@ -6,29 +6,18 @@ import { openStore } from '../state/open-store.ts';
 import type { ChangelogWriter, StateStore } from '../state/state-store.ts';
 import { messageOf, StreamsError } from '../streams-error.ts';
 import type { StorePlan, StoreSpec } from '../topology/store-plan.ts';
-import { buildDlqRecord, checkDecision, describeFailure, describeInput, handlerOf } from './failures.ts';
+import { type CommittedTime, EventTime } from './event-time.ts';
+import { buildDlqRecords, checkDecision, describeFailure, describeInput, handlerOf, toBytes } from './failures.ts';
+import type { StageBuffer } from './stage-buffer.ts';
 import { NO_HEADERS, type RecordContext, type StreamRecord, TIMER_CONTEXT } from './stream-record.ts';
 import type { DropReason, OutgoingRecord, RecordFailure, TaskEvent, TaskPorts, TaskSettings } from './task-ports.ts';
-
-/** A processor's stream time, which is saved in the commit metadata. It is -1 until the first record. */
-export interface CommittedTime {
-  ms: number;
-}
+import { WriteLimits } from './write-limits.ts';
 
 /** A buffer of updates that must be flushed before a commit. */
 export interface Cache {
+  readonly isEmpty: boolean;
   /** Flushes up to `count` of the oldest updates, and returns how many it flushed. */
   flush(count: number): number;
-}
-
-/** The pending calls of one `mapAsync` processor. */
-export interface PendingCalls {
-  readonly isEmpty: boolean;
-  readonly isFull: boolean;
-  readonly deadlineMs: number;
-  /** Forwards finished results in record order, and starts queued calls. Returns the number of results. */
-  advance(): number;
-  abort(): void;
 }
 
 export interface Timer {
@@ -37,32 +26,48 @@ export interface Timer {
   fire(timeMs: number): void;
 }
 
-/** A stream time that advances with the wall clock once the inputs have been idle for `afterMs`. */
-export interface IdleTime {
-  readonly afterMs: number;
-  readonly time: CommittedTime;
-  onAdvanced(): void;
+/** What all stages of a task have in common. */
+interface TaskDescription {
+  readonly applicationId: string;
+  readonly partition: number;
+  readonly stores: readonly StorePlan[];
+  /** The committed stream times, by name. */
+  readonly times: ReadonlyMap<string, number>;
+  readonly settings: TaskSettings;
+  readonly hasTimedInputs: boolean;
 }
 
 /** Does one page of a long-running job, and returns true if more work remains. */
 export type Job = () => boolean;
 
 /**
- * The state that all processors of a task share. It holds the stores and stream times, and the caches, timers and jobs
- * that processors register. Processors also use it to send records and report errors.
+ * The state that all processors in one stage of a task share. It holds the stores and stream times, and the caches,
+ * timers and jobs that processors register. Processors also use it to send records and report errors.
  */
 export class TaskContext {
   readonly applicationId: string;
   readonly partition: number;
   readonly settings: TaskSettings;
   readonly trace: TaskPorts['trace'];
-  readonly #ports: TaskPorts;
-  readonly #plans: readonly StorePlan[];
-  readonly #shared = new Map<string, unknown>();
+  readonly ports: TaskPorts;
+  readonly limits: WriteLimits;
+  /** Whether any store of the task writes a changelog. */
+  readonly hasChangelogs: boolean;
+  /** The buffer from which this stage gets its records, unless it is the first. */
+  inbox: StageBuffer | undefined;
+  /** The context of the next stage, unless this is the last. */
+  next: TaskContext | undefined;
+  readonly #description: TaskDescription;
+  readonly #stores = new Map<string, StateStore>();
+  readonly #shared = new Map<string | object, unknown>();
   nowMs = 0;
   streamTimeMs = -1;
+  /** Whether `streamTimeMs` waits for the watermark of a repartition topic. */
+  readonly hasTimedInputs: boolean;
   recordContext: RecordContext = TIMER_CONTEXT;
-  /** Whether there is anything to commit. */
+  /** Whether an empty input may have let records pass out of order, since the watermarks last advanced. */
+  isStarved = false;
+  /** Whether there is anything to commit, or in an earlier stage, anything that no barrier covers. */
   isDirty = false;
   isClosed = false;
   /** True while `process` or `prepareCommit` is running. User code may write to stores only then. */
@@ -74,52 +79,90 @@ export class TaskContext {
   fatal: { readonly error: unknown } | undefined;
   readonly times = new Map<string, CommittedTime>();
   /**
-   * This list and the four below are in topological order, sources first. Processors are initialized in reverse order,
+   * This list and the three below are in topological order, sources first. Processors are initialized in reverse order,
    * so they add themselves with `unshift`.
    */
   readonly caches: Cache[] = [];
-  readonly calls: PendingCalls[] = [];
   readonly timers: Timer[] = [];
-  readonly idleTimes: IdleTime[] = [];
+  readonly eventTimes: EventTime[] = [];
   readonly sweeps: (() => void)[] = [];
-  /** Unfinished paged work. It must complete before the next record is processed, and before a commit. */
+  /** Unfinished paged work. It must complete before the next record is processed. */
   readonly jobs = new Set<Job>();
+  /** The jobs that need not complete before a commit, because a new task finds their remaining work in its stores. */
+  readonly resumableJobs = new Set<Job>();
 
-  constructor(
-    applicationId: string,
-    partition: number,
-    stores: readonly StorePlan[],
-    ports: TaskPorts,
-    settings: TaskSettings,
-  ) {
-    this.applicationId = applicationId;
-    this.partition = partition;
-    this.#plans = stores;
-    this.#ports = ports;
+  constructor(description: TaskDescription, ports: TaskPorts) {
+    this.applicationId = description.applicationId;
+    this.partition = description.partition;
+    this.settings = description.settings;
+    this.hasChangelogs = description.stores.some(({ changelogConfigs }) => changelogConfigs !== undefined);
+    this.hasTimedInputs = description.hasTimedInputs;
+    this.#description = description;
+    this.ports = ports;
+    this.limits = ports.limits ?? new WriteLimits();
     this.trace = ports.trace;
-    this.settings = settings;
+  }
+
+  /** The time up to which the stores of `process` may expire entries. */
+  get retentionLimitMs(): number {
+    return this.hasTimedInputs ? this.streamTimeMs : Number.POSITIVE_INFINITY;
+  }
+
+  /** Whether a failed record can be skipped, so that its bytes must be kept until its results are written. */
+  get keepsInputs(): boolean {
+    return this.settings.deadLetters !== undefined || this.settings.onError !== undefined;
   }
 
   /** Returns the task-wide object with this name, and creates it on first use. */
-  shared<T>(name: string, create: () => T): T {
+  shared<T>(name: string | object, create: () => T): T {
     return getOrInsert(this.#shared, name, create) as T;
   }
 
   /** Returns a state store, and opens it on first use. `S` must be the class that matches the store's layout. */
   store<S extends StateStore>({ name, isGlobal = false }: StoreSpec): S {
-    return this.shared(`store ${name}`, () => {
-      const plan = this.#plans.find((each) => each.name === name)!;
+    return getOrInsert(this.#stores, name, () => {
+      const plan = this.#description.stores.find((each) => each.name === name)!;
       this.prepare(plan.key, plan.serdeTopic, true, 'write');
       if (!isGlobal) this.prepare(plan.key, plan.serdeTopic, true, 'read');
       if (!isGlobal) this.prepare(plan.value, plan.serdeTopic, false, 'write');
       this.prepare(plan.value, plan.serdeTopic, false, 'read');
-      const bytes = isGlobal ? this.#ports.globalStore(name) : this.#ports.store(name);
-      return openStore(plan, this.#guarded(bytes), this.#changelogWriter(plan)) as S;
-    });
+      const bytes = isGlobal ? this.ports.globalStore(name) : this.ports.store(name);
+      const changelog = this.#changelogWriter(plan);
+      const checkSize = changelog && ((size: number) => this.limits.checkSize(plan.changelog!, size));
+      const store = openStore(plan, this.guard(bytes, checkSize), changelog);
+      if (checkSize !== undefined) store.checkSize = checkSize;
+      return store;
+    }) as S;
+  }
+
+  /** Makes a store notice the writes of another stage. */
+  refreshStore(name: string): void {
+    this.#stores.get(name)?.refresh();
+  }
+
+  refreshStores(): void {
+    for (const store of this.#stores.values()) store.refresh();
   }
 
   time(name: string): CommittedTime {
-    return getOrInsert(this.times, name, () => ({ ms: -1 }));
+    return getOrInsert(this.times, name, () => ({ ms: this.#description.times.get(name) ?? -1 }));
+  }
+
+  eventTime(name: string, node: string): EventTime {
+    const time = this.shared(`time ${name}`, () => {
+      this.eventTimes.unshift(new EventTime(this, name));
+      return this.eventTimes[0]!;
+    });
+    time.nodes.push(node);
+    return time;
+  }
+
+  /** Returns a time that tells what is held back before a sink. Call it after all processors are initialized. */
+  addSinkTime(sink: string): EventTime {
+    const time = new EventTime(this, sink);
+    time.nodes.push(sink);
+    this.eventTimes.push(time);
+    return time;
   }
 
   /** Starts loading a serde's schemas. No record is processed until they are loaded. */
@@ -147,7 +190,7 @@ export class TaskContext {
   }
 
   wake(): void {
-    if (!this.isClosed) this.#ports.wake();
+    if (!this.isClosed) this.ports.wake();
   }
 
   /**
@@ -158,9 +201,28 @@ export class TaskContext {
     if (job()) this.jobs.add(job);
   }
 
-  /** Produces a changelog or DLQ record. Skipping such a record would lose data, so a rejection is fatal. */
-  send(record: OutgoingRecord): void {
-    const rejection = this.offer(record);
+  /**
+   * Registers a job whose remaining work is always found in the stores and the committed times. It runs once when the
+   * task starts, in case the last owner has committed in the middle of it.
+   */
+  addResumable(job: Job): void {
+    this.resumableJobs.add(job);
+    this.jobs.add(job);
+  }
+
+  /**
+   * Produces a changelog or DLQ record, or else the first of `fallbacks` that is accepted. Skipping such a record would
+   * lose data, so a rejection is fatal.
+   */
+  send(record: OutgoingRecord, fallbacks?: readonly OutgoingRecord[]): void {
+    const { next } = this;
+    if (next !== undefined) {
+      next.inbox!.add(() => next.send(record, fallbacks), record.value?.length);
+      return;
+    }
+
+    let rejection = this.offer(record);
+    if (fallbacks !== undefined) for (const fallback of fallbacks) rejection &&= this.offer(fallback);
     if (rejection === undefined) return;
     const cause = describeInput({ ...this.recordContext, partition: this.partition });
     const advice =
@@ -174,7 +236,7 @@ export class TaskContext {
   offer(record: OutgoingRecord): Error | undefined {
     this.isDirty = true;
     try {
-      return this.#ports.send(record);
+      return this.ports.send(record);
     } catch (error) {
       return this.failFatally(error);
     }
@@ -192,7 +254,7 @@ export class TaskContext {
     message: string,
   ): void {
     const { topic, offset } = this.recordContext;
-    this.#ports.report({ type, reason, processorNodeId, topic, partition: this.partition, offset, timestamp, message });
+    this.ports.report({ type, reason, processorNodeId, topic, partition: this.partition, offset, timestamp, message });
   }
 
   /**
@@ -204,11 +266,12 @@ export class TaskContext {
     processorNodeId: string,
     stage: RecordFailure['stage'],
     error: unknown,
-    { timestamp, headers }: Pick<StreamRecord, 'timestamp' | 'headers'>,
+    failed: Pick<StreamRecord, 'timestamp' | 'headers'> & Partial<StreamRecord>,
   ): void {
     if (this.fatal !== undefined) throw this.fatal.error;
     const { topic, offset, record } = this.recordContext;
-    const [key, value] = [record?.keyBytes ?? null, record?.valueBytes ?? null];
+    const { timestamp, headers } = failed;
+    const [key, value] = record ? [record.keyBytes, record.valueBytes] : [toBytes(failed.key), toBytes(failed.value)];
     const { partition } = this;
 
     const failure = {
@@ -231,7 +294,10 @@ export class TaskContext {
       this.failFatally(thrown);
     }
 
-    if (deadLetters !== undefined) this.send(buildDlqRecord(failure, deadLetters));
+    if (deadLetters !== undefined) {
+      const [letter, ...smaller] = buildDlqRecords(failure, deadLetters, this.nowMs);
+      this.send(letter!, smaller);
+    }
     this.report('dropped', processorNodeId, 'error', timestamp, describeFailure(failure));
   }
 
@@ -250,9 +316,9 @@ export class TaskContext {
 
   /**
    * Wraps a store so that its errors are fatal. Otherwise the error handler could mistake a full disk for a bad record,
-   * and skip it.
+   * and skip it. An entry that `checkSize` rejects is the record's fault, and leaves the store unchanged.
    */
-  #guarded(bytes: ByteStore): ByteStore {
+  guard(bytes: ByteStore, checkSize?: (size: number) => void): ByteStore {
     return {
       get: (key) => {
         try {
@@ -262,6 +328,7 @@ export class TaskContext {
         }
       },
       put: (key, value) => {
+        if (value !== null) checkSize?.(key.length + value.length);
         try {
           bytes.put(key, value);
         } catch (error) {

@@ -1,5 +1,6 @@
 /** The records, events and callbacks that pass between a task and the runtime that hosts it. */
 import type { ByteStore } from '../state/byte-store.ts';
+import type { WriteLimits } from './write-limits.ts';
 
 /** Identifies a task. Its string form is `SUBTOPOLOGY_PARTITION`, such as `1_0`. */
 export interface TaskId {
@@ -37,11 +38,13 @@ export interface OutgoingRecord {
   readonly value: Uint8Array | string | null;
   readonly headers: readonly Header[];
   readonly timestamp: number;
+  /** Whether a function of the application has chosen the topic or the partition, which may then not exist. */
+  readonly isRouted?: boolean;
 }
 
 /**
  * The topic, partition and offset of an input record. For work started by a timer, the topic is '' and the offset is
- * -1.
+ * -1. For an entry of a store, the topic is the store's changelog and the offset is -1.
  */
 export interface RecordMetadata {
   /** The input topic. */
@@ -97,9 +100,12 @@ export interface RecordFailure extends RecordMetadata {
   readonly processorNodeId: string;
   /** The exception that was thrown. */
   readonly error: unknown;
-  /** The key of the input record; null if it has none or is no longer known. */
+  /**
+   * The key of the input record. For a result that comes from a store, such as that of a closed window, it is the key
+   * of the stored entry.
+   */
   readonly key: Uint8Array | null;
-  /** The value of the input record; null if it has none or is no longer known. */
+  /** The value of the input record or of the stored entry. For the result of a timer, it is that result as JSON. */
   readonly value: Uint8Array | null;
   /** The headers of the input record. */
   readonly headers: readonly Header[];
@@ -121,6 +127,8 @@ export interface TaskPorts {
    * thrown error is fatal: it bypasses the error handler and propagates from `process` or `prepareCommit`.
    */
   send(record: OutgoingRecord): Error | undefined;
+  /** Default: no limits. */
+  readonly limits?: WriteLimits | undefined;
   /** Runs `work`, which processes one record, inside a tracing span that continues the record's trace. */
   readonly trace?: ((record: InputRecord, work: () => void) => void) | undefined;
   report(event: TaskEvent): void;
@@ -144,8 +152,13 @@ export interface TaskSettings {
    * does not even wait for an input that has lag.
    */
   readonly maxIdleMs: number;
-  /** The upper limit on the timeout of `mapAsync` calls. It must be below the transaction timeout. */
-  readonly maxCallMs: number;
+  /** How long a partition may be without records before event time stops waiting for it. */
+  readonly partitionIdleMs: number;
+  /**
+   * Set by the test driver, which passes one record at a time through the whole topology, and whose clock jumps. No
+   * task then waits for upstream tasks, calls are retried without a delay, and a jump of the clock is not a pause.
+   */
+  readonly isSequential?: boolean | undefined;
   /** Default: `skip` if a DLQ topic is configured, and otherwise `fail`. */
   readonly onError?: ErrorHandler | undefined;
   readonly deadLetters?: string | undefined;
@@ -156,4 +169,16 @@ export interface TaskOffset {
   readonly topic: string;
   readonly offset: number;
   readonly metadata: string;
+}
+
+/** How far the tasks that write to a repartition topic have come. */
+export interface UpstreamReport {
+  /** The report holds once the records before this offset of the reader's partition are processed. */
+  readonly endOffset: number;
+  /** The writers will send no older record, unless their own input is out of order. */
+  readonly watermarkMs: number;
+  /** Whether the writers have no input left, and no results that `closeIdleAfter` is going to release. */
+  readonly isCaughtUp: boolean;
+  /** Whether all inputs of the writers are idle, and the writers hold back no result. */
+  readonly isIdle: boolean;
 }

@@ -1,18 +1,18 @@
-import { getOrInsert } from '@skarab/base';
-import { readCommitMetadata, writeCommitMetadata } from '../formats/commit-metadata.ts';
 import { PAGE_LENGTH } from '../state/state-store.ts';
-import { fullNameOf, type GraphNode } from '../topology/graph-node.ts';
+import { findTimedRepartitions } from '../topology/lineage.ts';
 import type { Plan } from '../topology/plan.ts';
-import { ProcessorNode } from './processor-node.ts';
-import { RecordQueue } from './record-queue.ts';
-import { type RecordHandler, TIMER_CONTEXT } from './stream-record.ts';
-import { TaskContext } from './task-context.ts';
-import type { InputRecord, TaskId, TaskOffset, TaskPorts, TaskSettings } from './task-ports.ts';
-import { TimerSchedule } from './timer-schedule.ts';
+import type { CommittedTime, EventTime, Progress } from './event-time.ts';
+import { connectEventTimes, openStages } from './open-stages.ts';
+import type { RecordQueue } from './record-queue.ts';
+import { Stage } from './stage.ts';
+import type { PendingCalls } from './stage-buffer.ts';
+import { TaskInputs, toOffsets } from './task-inputs.ts';
+import type { InputRecord, TaskId, TaskOffset, TaskPorts, TaskSettings, UpstreamReport } from './task-ports.ts';
 
-const RECORDS_PER_SWEEP = 64;
-/** The number of cached updates after which `prepareCommit` returns, to yield to the event loop. */
-const FLUSHES_PER_CALL = 1024;
+/** The amount of work after which `prepareCommit` returns, to yield to the event loop. */
+const WORK_PER_CALL = 1024;
+/** The amount of work after which a commit no longer waits for work that can also be done after it. */
+const WORK_PER_COMMIT = 16_384;
 const NEVER = Number.POSITIVE_INFINITY;
 
 /**
@@ -25,48 +25,61 @@ const NEVER = Number.POSITIVE_INFINITY;
 export class Task {
   /** The task's input topics, including repartition topics. */
   readonly inputs: readonly string[];
-  readonly #context: TaskContext;
-  readonly #queues: RecordQueue[];
-  readonly #schedule: TimerSchedule;
-  /** The time at which the task stops waiting for an empty input (`max.task.idle.ms`). */
-  #idleDeadlineMs = NEVER;
-  /**
-   * Why the last `prepareCommit` returned undefined: it has more to flush (`flushing`), or asynchronous calls are
-   * pending (`waiting`).
-   */
-  #commit: 'none' | 'flushing' | 'waiting' = 'none';
-  #sinceSweep = 0;
+  /** The inputs that need `setUpstream`. */
+  readonly timedInputs: readonly string[];
+  readonly #inputs: TaskInputs;
+  readonly #stages: readonly Stage[];
+  readonly #first: Stage;
+  readonly #last: Stage;
+  readonly #calls: readonly PendingCalls[];
+  readonly #times: readonly EventTime[];
+  /** For each repartition topic that the task writes, the oldest timestamp that has yet to be written to it. */
+  readonly #held: readonly {
+    readonly time: EventTime;
+    readonly held: CommittedTime;
+    readonly closing: CommittedTime;
+  }[];
+  /** The watermarks of the inputs at the last advance, if they are committed. */
+  #watermarks: ReadonlyMap<string, number> = new Map();
+  /** `needed` means that the watermarks advance with the next commit, and `due` that they advance at once. */
+  #advance: 'none' | 'needed' | 'due' = 'none';
+  /** The work of the commit that is being prepared, if there is one. */
+  #commitWork: number | undefined;
+  #takesInput = true;
 
   /**
    * Creates the task, and recovers its stream times from `committed`. Inputs without a committed offset are absent from
    * that list.
    */
   constructor(plan: Plan, id: TaskId, committed: readonly TaskOffset[], ports: TaskPorts, settings: TaskSettings) {
-    const { nodes, stores } = plan.subtopologies.find((each) => each.id === id.subtopology)!;
-    const context = new TaskContext(
-      plan.applicationId,
-      id.partition,
-      [...stores, ...plan.globalStores],
-      ports,
-      settings,
+    const { nodes } = plan.subtopologies.find((each) => each.id === id.subtopology)!;
+    const repartitions = settings.isSequential ? [] : findTimedRepartitions(plan);
+    const { contexts, queues } = openStages(plan, id, committed, ports, settings, repartitions);
+    const last = contexts.at(-1)!;
+    this.#held = repartitions
+      .filter(({ sink }) => nodes.includes(sink))
+      .map(({ sink, heldName, closingName }) => ({
+        time: last.addSinkTime(sink.name),
+        held: last.time(heldName),
+        closing: last.time(closingName),
+      }));
+    connectEventTimes(nodes, contexts, repartitions);
+
+    this.#inputs = new TaskInputs(contexts[0]!, queues, committed, repartitions);
+    this.inputs = queues.map(({ topic }) => topic);
+    this.timedInputs = queues.filter(({ upstream }) => upstream !== undefined).map(({ topic }) => topic);
+    this.#stages = contexts.map(
+      (context, index) =>
+        new Stage(context, context.inbox ?? this.#inputs, contexts[index + 1]?.inbox, (progress) =>
+          this.#publish(progress),
+        ),
     );
+    for (const stage of this.#stages) if (stage.output !== undefined) stage.output.barrier = stage.barrier;
 
-    const metadata = committed.map((each) => readCommitMetadata(each.metadata));
-    for (const [name, timeMs] of metadata.flatMap(({ times }) => times))
-      context.time(name).ms = Math.max(context.time(name).ms, timeMs);
-    this.#context = context;
-    this.#queues = openProcessors(nodes, context);
-    this.inputs = this.#queues.map(({ topic }) => topic);
-
-    for (const [index, { topic, offset }] of committed.entries()) {
-      const queue = this.#queues.find((each) => each.topic === topic);
-      if (queue === undefined) continue;
-      queue.position = offset;
-      queue.timeMs = metadata[index]!.partitionTimeMs;
-      context.streamTimeMs = Math.max(context.streamTimeMs, queue.timeMs);
-    }
-
-    this.#schedule = new TimerSchedule(context);
+    [this.#first, this.#last] = [this.#stages[0]!, this.#stages.at(-1)!];
+    this.#calls = contexts.flatMap(({ inbox }) => inbox?.calls ?? []);
+    this.#times = contexts.flatMap(({ eventTimes }) => eventTimes);
+    if (this.#commitsWatermarks) this.#advance = 'due';
   }
 
   /**
@@ -76,7 +89,10 @@ export class Task {
    * each queue is deserialized.
    */
   add(topic: string, records: readonly InputRecord[]): void {
-    this.#queueOf(topic).add(records);
+    const queue = this.#queueOf(topic);
+    // Commit where the input starts, even if the call of its first record takes long.
+    if (queue.position < 0) this.#first.context.isDirty = true;
+    queue.add(records);
   }
 
   /**
@@ -88,259 +104,202 @@ export class Task {
    */
   setPosition(topic: string, position: number, lag: number | undefined): void {
     const queue = this.#queueOf(topic);
-    if (position !== queue.position && queue.length === 0) this.#context.isDirty = true;
+    if (position !== queue.position && queue.length === 0) this.#first.context.isDirty = true;
+    if (lag === 0 && queue.lag !== 0 && this.inputs.length > 1) this.#needAdvance();
     queue.position = position;
     queue.lag = lag;
-    if (lag !== 0) this.#schedule.endIdling();
+  }
+
+  /** Reports how far the tasks that write to one of `timedInputs` have come, or undefined if that is unknown. */
+  setUpstream(topic: string, report: UpstreamReport | undefined): void {
+    this.#queueOf(topic).upstream?.add(report);
   }
 
   /** Whether this input topic's queue is full, so the runtime should pause fetching it. */
   isFull(topic: string): boolean {
-    return this.#queueOf(topic).length >= this.#context.settings.maxQueuedRecords;
+    return this.#queueOf(topic).length >= this.#first.context.settings.maxQueuedRecords;
+  }
+
+  /** Makes the task take no further input, so that `process` only finishes what it has begun. */
+  stopInput(): void {
+    this.#takesInput = false;
+  }
+
+  /** Whether a record that the task has taken is not finished, for example because it waits for a call. */
+  get hasPendingWork(): boolean {
+    return this.#stages.some(({ context, output, isBusy }) => isBusy || context.loads > 0 || output?.isEmpty === false);
   }
 
   /**
-   * Fires due timers and processes up to `maxRecords` records. Returns the amount of work done. If it returns 0, call
-   * it again only after new input, after `wake`, or at `deadlineMs`.
-   *
-   * Code path: streams-record, step 2 — takes the oldest record of all inputs, but first waits for any input that has
-   * lag and an empty queue.
+   * Fires due timers and does up to `maxWork` pieces of work, such as records. Returns the amount of work done. If it
+   * returns 0, call it again only after new input, after `wake`, or at `deadlineMs`.
    */
-  process(nowMs: number, maxRecords: number): number {
-    return this.#working(() => this.#process(nowMs, maxRecords));
-  }
-
-  #process(nowMs: number, maxRecords: number): number {
-    const context = this.#context;
-    this.#commit = 'none';
-    this.#idleDeadlineMs = NEVER;
-    if (!this.#begin(nowMs)) return 0;
-    let done = this.#advanceCalls();
-    if (context.jobs.size === 0 && this.#hasRoomForCalls()) done += this.#schedule.fire('clock', nowMs);
-    while (done < maxRecords) {
-      const work = this.#work();
-      if (context.fatal !== undefined) throw context.fatal.error;
-      if (work === 0) break;
-      done += work;
-    }
-    return done;
+  process(nowMs: number, maxWork: number): number {
+    return this.#working(nowMs, 0, () => {
+      this.#commitWork = undefined;
+      this.#inputs.waitDeadlineMs = NEVER;
+      this.#watchTime(nowMs);
+      let done = 0;
+      if (this.#takesInput) for (const stage of this.#stages) done += stage.fireClockTimers();
+      while (done < maxWork) {
+        const work = this.#work(this.#takesInput);
+        if (work === 0) break;
+        done += work;
+      }
+      if (this.#inputs.hasMoved) this.#needAdvance();
+      return done;
+    });
   }
 
   /** The next time at which `process` must be called even without new input, or Infinity if there is no such time. */
   get deadlineMs(): number {
-    const { loads, calls, jobs } = this.#context;
-    if (loads > 0) return NEVER;
-    if (this.#commit === 'flushing') return 0;
-    const ofCalls = Math.min(...calls.map(({ deadlineMs }) => deadlineMs));
-    if (!this.#hasRoomForCalls()) return ofCalls;
-    if (jobs.size > 0) return 0;
-    if (this.#commit === 'waiting') return ofCalls;
-    return Math.min(ofCalls, this.#idleDeadlineMs, this.#schedule.deadlineMs);
+    if (this.#isLoading) return NEVER;
+    if (this.#commitWork !== undefined) return 0;
+    const ofCalls = Math.min(...this.#calls.map(({ deadlineMs }) => deadlineMs));
+    if (!this.#takesInput) return ofCalls;
+    return Math.min(
+      ofCalls,
+      this.#inputs.waitDeadlineMs,
+      this.#advance === 'none' && this.#times.length > 0 ? this.#inputs.idleDeadlineMs : NEVER,
+      ...this.#stages.map(({ deadlineMs }) => deadlineMs),
+      ...this.#times.map(({ idleDeadlineMs }) => idleDeadlineMs),
+    );
   }
 
-  /** Whether anything has happened since the last `prepareCommit` that returned offsets. */
+  /** Whether `prepareCommit` has anything to do. */
   get needsCommit(): boolean {
-    return this.#context.isDirty;
+    if (this.#last.context.isDirty || (this.#advance === 'needed' && this.#takesInput)) return true;
+    return this.#stages.some(({ context, isBlocked }) => context.isDirty && !isBlocked);
   }
 
   /**
-   * Flushes the caches and returns the offsets of all inputs whose position is known.
+   * Advances the watermarks, flushes the caches and returns the offsets of all inputs whose position is known. It does
+   * not wait for asynchronous calls: the offsets end before the first record that has one pending.
    *
-   * Returns undefined if it is not finished: asynchronous calls are pending, or there is too much to flush in one call.
-   * Call it again after `wake` or at `deadlineMs`, and do not call `process` in between.
+   * Returns undefined if it is not finished, because there is too much work for one call or a schema is loading. Call
+   * it again after `wake` or at `deadlineMs`, and do not call `process` in between.
    *
-   * Code path: streams-record, step 6 — finishes asynchronous calls, flushes the caches from the sources to the sinks,
-   * and returns offsets with the stream times of all processors.
+   * Code path: streams-record, step 6 — advances the watermarks, flushes the caches from the sources to the sinks, and
+   * returns offsets with the stream times of all processors.
    */
   prepareCommit(nowMs: number): TaskOffset[] | undefined {
-    return this.#working(() => this.#prepareCommit(nowMs));
-  }
+    return this.#working(nowMs, undefined, () => {
+      const last = this.#last;
+      if (this.#commitWork === undefined) {
+        for (const stage of this.#stages) stage.beginCommit();
+        this.#watchTime(nowMs);
+        if (this.#advance === 'needed') this.#advance = 'due';
+        this.#commitWork = 0;
+      }
 
-  #prepareCommit(nowMs: number): TaskOffset[] | undefined {
-    const context = this.#context;
-    if (!this.#begin(nowMs)) return undefined;
-    if (this.#commit === 'none') this.#sweep();
-    this.#commit = 'flushing';
-    for (let done = this.#advanceCalls(), work = 1; work > 0; done += work) {
-      if (done >= FLUSHES_PER_CALL) return undefined;
-      work = this.#hasRoomForCalls() ? this.#continueJob() || this.#flush(PAGE_LENGTH) : 0;
-    }
+      for (let done = 0, work = 1; work > 0; done += work) {
+        if (done >= WORK_PER_CALL) return undefined;
+        if (this.#commitWork < WORK_PER_COMMIT) work = this.#work(false) || last.flush(PAGE_LENGTH);
+        else work = last.canStop ? last.flush(PAGE_LENGTH) : last.work(!last.input.isAtBarrier);
+        this.#commitWork += work;
+      }
 
-    if (context.fatal !== undefined) throw context.fatal.error;
-    this.#commit = context.calls.every(({ isEmpty }) => isEmpty) ? 'none' : 'waiting';
-    if (this.#commit === 'waiting') return undefined;
-
-    context.isDirty = false;
-    const times = [...context.times].filter(([, { ms }]) => ms >= 0).map(([name, { ms }]) => [name, ms] as const);
-    return this.#queues
-      .filter(({ nextOffset }) => nextOffset >= 0)
-      .map(({ topic, nextOffset, timeMs }) => ({
-        topic,
-        offset: nextOffset,
-        metadata: writeCommitMetadata({ partitionTimeMs: timeMs, times }),
-      }));
+      this.#throwIfFailed();
+      if (this.#isLoading) return undefined;
+      this.#commitWork = undefined;
+      last.context.isDirty = false;
+      return toOffsets(last.barrier, this.#watermarks);
+    });
   }
 
   /** Closes the task and aborts pending asynchronous calls, without flushing the caches. */
   close(): void {
-    this.#context.isClosed = true;
-    for (const calls of this.#context.calls) calls.abort();
+    for (const { context } of this.#stages) context.isClosed = true;
+    for (const calls of this.#calls) calls.abort();
   }
 
-  #working<Result>(work: () => Result): Result {
-    this.#context.isWorking = true;
+  get #isLoading(): boolean {
+    for (const { context } of this.#stages) if (context.loads > 0) return true;
+    return false;
+  }
+
+  get #commitsWatermarks(): boolean {
+    return this.#held.length > 0 || this.timedInputs.length > 0;
+  }
+
+  /** Runs `work` at the wall-clock time `nowMs`, or returns `otherwise` while schemas are loading. */
+  #working<Result>(nowMs: number, otherwise: Result, work: () => Result): Result {
+    this.#throwIfFailed();
+    if (this.#isLoading) return otherwise;
+    for (const { context, output } of this.#stages) {
+      context.nowMs = nowMs;
+      context.isWorking = true;
+      if (output !== undefined) context.refreshStores();
+    }
+
     try {
+      for (const calls of this.#calls) calls.checkDeadlines();
       return work();
     } finally {
-      this.#context.isWorking = false;
+      for (const { context } of this.#stages) context.isWorking = false;
+      for (const time of this.#times) time.watchIdling(nowMs, this.#inputs.isKnown);
     }
   }
 
-  /**
-   * Updates the task's wall-clock time, and returns false if schemas are still loading. If the task has failed, it
-   * rethrows the fatal error.
-   */
-  #begin(nowMs: number): boolean {
-    const context = this.#context;
-    if (context.fatal !== undefined) throw context.fatal.error;
-    context.nowMs = nowMs;
-    return context.loads === 0;
+  #throwIfFailed(): void {
+    for (const { context } of this.#stages) if (context.fatal !== undefined) throw context.fatal.error;
   }
 
-  /**
-   * Does the most urgent piece of work: a cache eviction, a page of a job, or the next record. Returns the amount of
-   * work done, or 0 if there is none.
-   */
-  #work(): number {
-    const context = this.#context;
-    if (context.loads > 0 || !this.#hasRoomForCalls()) return 0;
-
-    const evicted = context.cachedBytes > context.settings.cacheBytes ? this.#flush(16) : 0;
-    if (evicted > 0) return evicted;
-    if (context.jobs.size > 0) return this.#continueJob();
-
-    let oldest: RecordQueue | undefined;
-    let oldestMs = NEVER;
-    let hasEmpty = false;
-
-    for (const queue of this.#queues) {
-      hasEmpty ||= queue.length === 0;
-      if (queue.length === 0) continue;
-      const head = queue.peek();
-      if (head === undefined) return context.loads > 0 ? 0 : 1;
-      if (head.timestamp >= oldestMs) continue;
-      oldest = queue;
-      oldestMs = head.timestamp;
+  /** Does one piece of work in each stage. Returns the amount of work done, or 0 if there is none. */
+  #work(takesInput: boolean): number {
+    const first = this.#first;
+    if (this.#advance === 'due' && !first.isBusy && !first.isBlocked) {
+      this.#advance = 'none';
+      first.beginAdvance(this.#inputs.measure(first.context.nowMs));
     }
 
-    if (oldest === undefined) return this.#idle();
-    this.#schedule.endIdling();
-    if (hasEmpty && this.#waitsForEmptyInput()) return 0;
-
-    oldest.processHead();
-    if (context.timers.length > 0) {
-      // Stream-time timers fire only after all results of the record have been forwarded.
-      if (context.jobs.size > 0) context.jobs.add(this.#fireTimers);
-      else this.#fireTimers();
+    let done = 0;
+    for (const stage of this.#stages) {
+      const { context } = stage;
+      if (context.loads > 0) return done;
+      done += stage.work(takesInput || stage !== first);
+      if (context.fatal !== undefined) throw context.fatal.error;
     }
-
-    if (++this.#sinceSweep >= RECORDS_PER_SWEEP) this.#sweep();
-    return 1;
+    return done;
   }
 
-  readonly #fireTimers = (): false => {
-    this.#schedule.fire('stream-time', this.#context.streamTimeMs);
-    return false;
-  };
+  /** Checks whether the watermarks may have changed, or an idle operator's time should advance. */
+  #watchTime(nowMs: number): void {
+    const [inputs, first] = [this.#inputs, this.#first];
+    const beforeMs = first.context.streamTimeMs;
+    if (inputs.updateWatermarks() || inputs.idleDeadlineMs <= nowMs) this.#needAdvance();
+    if (first.context.streamTimeMs > beforeMs) first.endRecord();
 
-  /**
-   * Whether to wait for an empty input before processing the others. An input with lag may hold an older record, so the
-   * task waits for it without a time limit (KIP-695).
-   */
-  #waitsForEmptyInput(): boolean {
-    const { nowMs, settings } = this.#context;
-    if (settings.maxIdleMs < 0) return false;
-    let endsMs = 0;
-    for (const queue of this.#queues) {
-      if (queue.length > 0) continue;
-      if (queue.lag !== 0) return true;
-      queue.emptySinceMs ??= nowMs;
-      endsMs = Math.max(endsMs, queue.emptySinceMs + settings.maxIdleMs);
+    for (const time of this.#times) {
+      time.watchIdling(nowMs, this.#inputs.isKnown);
+      if (time.takeIdleTick(nowMs)) this.#advance = 'due';
     }
-    if (nowMs >= endsMs || settings.maxIdleMs === 0) return false;
-    this.#idleDeadlineMs = endsMs;
-    return true;
   }
 
-  #idle(): number {
-    const { idleTimes, calls, jobs } = this.#context;
-    if (idleTimes.length === 0) return 0;
-    if (this.#queues.some(({ lag }) => lag !== 0) || calls.some(({ isEmpty }) => !isEmpty)) {
-      this.#schedule.endIdling();
-      return 0;
+  #needAdvance(): void {
+    if (this.#advance === 'none' && (this.#times.length > 0 || this.#commitsWatermarks)) this.#advance = 'needed';
+  }
+
+  /** Notes what the next commit tells the downstream tasks. Both parts must come from the same advance. */
+  #publish(progress: Progress): void {
+    if (!this.#commitsWatermarks) return;
+    const { watermarks } = progress;
+    const { context } = this.#last;
+    for (const [topic, watermarkMs] of watermarks) context.isDirty ||= this.#watermarks.get(topic) !== watermarkMs;
+    this.#watermarks = watermarks;
+
+    const set = (committed: CommittedTime, oldestMs: number): void => {
+      const timeMs = oldestMs === NEVER ? -1 : oldestMs;
+      context.isDirty ||= committed.ms !== timeMs;
+      committed.ms = timeMs;
+    };
+    for (const { time, held, closing } of this.#held) {
+      set(held, time.findHeldUpstream(progress));
+      set(closing, time.findHeldUpstream(progress, true));
     }
-    const flushed = this.#schedule.isIdleDue ? this.#flush(PAGE_LENGTH) : 0;
-    if (flushed > 0) return flushed;
-    this.#schedule.idle();
-    return jobs.size;
-  }
-
-  #continueJob(): number {
-    const { jobs } = this.#context;
-    for (const job of jobs) {
-      if (!job()) jobs.delete(job);
-      return PAGE_LENGTH;
-    }
-    return 0;
-  }
-
-  #flush(count: number): number {
-    for (const cache of this.#context.caches) {
-      const flushed = cache.flush(count);
-      if (flushed > 0) return flushed;
-    }
-    return 0;
-  }
-
-  #sweep(): void {
-    this.#sinceSweep = 0;
-    this.#context.recordContext = TIMER_CONTEXT;
-    for (const sweep of this.#context.sweeps) sweep();
-  }
-
-  #advanceCalls(): number {
-    let results = 0;
-    for (const calls of this.#context.calls) results += calls.advance();
-    return results;
-  }
-
-  #hasRoomForCalls(): boolean {
-    for (const calls of this.#context.calls) if (calls.isFull) return false;
-    return true;
   }
 
   #queueOf(topic: string): RecordQueue {
-    return this.#queues[this.inputs.indexOf(topic)]!;
+    return this.#inputs.queues[this.inputs.indexOf(topic)]!;
   }
-}
-
-/**
- * Initializes the processors, children before parents, and returns the record queues of the sources. Table queues come
- * first, so they win ties between equal timestamps.
- */
-function openProcessors(nodes: readonly GraphNode[], context: TaskContext): RecordQueue[] {
-  const children = new Map<GraphNode, RecordHandler[]>();
-  const queues: RecordQueue[] = [];
-  for (const node of nodes.toReversed()) {
-    const processor = new ProcessorNode(node.name, context, children.get(node) ?? []);
-    const { source, operator } = node;
-    if (source !== undefined)
-      queues.unshift(
-        ...source.topics.map((topic) => new RecordQueue(fullNameOf(topic, context.applicationId), source, processor)),
-      );
-    if (operator === undefined) continue;
-    const receive = processor.guard(operator(processor));
-    for (const parent of node.parents) getOrInsert(children, parent, () => []).unshift(receive);
-  }
-  return queues.sort((a, b) => Number(b.source.role === 'table') - Number(a.source.role === 'table'));
 }

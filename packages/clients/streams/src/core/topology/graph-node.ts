@@ -44,6 +44,10 @@ export interface GraphNode {
    * Whether a downstream left or outer join accepts records with a null key, so that repartitioning must not drop them.
    */
   keepsNullKeys?: boolean;
+  /** Whether this is a `mapAsync` node. */
+  isAsync?: boolean;
+  /** Whether the node depends on event time in a way that its stores do not show, as a lookup or a timer does. */
+  usesEventTime?: boolean;
 }
 
 export function fullNameOf({ name, isInternal }: TopicRef, applicationId: string): string {

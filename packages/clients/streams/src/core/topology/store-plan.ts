@@ -18,8 +18,13 @@ export type StoreLayout =
       readonly order: 'time' | 'key';
       /** Whether a key may have several values with the same timestamp, as in the stores of stream-stream joins. */
       readonly hasDuplicates: boolean;
+      /**
+       * Whether entries that are exactly as old as the retention are kept. Windows that include both their bounds can
+       * need them. Java expires them, and so misses a record that is exactly on the bound.
+       */
+      readonly isInclusive?: boolean;
     }
-  | { readonly kind: 'session'; readonly retentionMs: number }
+  | { readonly kind: 'session'; readonly retentionMs: number; readonly isInclusive?: boolean }
   /**
    * A buffer whose entries have the same bytes as its changelog records. Joins use it for unmatched records, and for
    * records that wait during the grace period.

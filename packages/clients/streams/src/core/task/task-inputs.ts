@@ -1,0 +1,187 @@
+import { readCommitMetadata, WATERMARK, writeCommitMetadata } from '../formats/commit-metadata.ts';
+import type { TimedRepartition } from '../topology/lineage.ts';
+import type { Progress } from './event-time.ts';
+import { IdleRule } from './idle-rule.ts';
+import { isFarAhead, type RecordQueue } from './record-queue.ts';
+import type { Barrier, Receiver, StageInput } from './stage-buffer.ts';
+import type { TaskContext } from './task-context.ts';
+import type { TaskOffset } from './task-ports.ts';
+import { UpstreamWatermark } from './upstream-watermark.ts';
+
+const NEVER = Number.POSITIVE_INFINITY;
+
+/** The input queues of a task. They yield their records in the order of time, and say how far event time has come. */
+export class TaskInputs implements StageInput {
+  readonly isAtBarrier = true;
+  readonly queues: readonly RecordQueue[];
+  /** The time at which the task stops waiting for an empty input (`max.task.idle.ms`). */
+  waitDeadlineMs = NEVER;
+  readonly #context: TaskContext;
+  readonly #repartitions: readonly RecordQueue[];
+  /** The repartition topics for which the tables wait, because their records may look the tables up. */
+  readonly #awaitedByTables: readonly RecordQueue[];
+  readonly #idleRule: IdleRule;
+  /** The highest timestamp so far. The task's stream time is this, but at most the repartitions' watermark. */
+  #highestMs = -1;
+  #limitMs = NEVER;
+  /** The highest timestamp that was taken while an input was empty. Records before it come out of order. */
+  #starvedMs = -1;
+  /** The lowest watermark of the repartition topics at the last `measure`, with the idle rule applied. */
+  #assumedMs = -1;
+  /** Whether a record was taken since the last `measure`. */
+  hasMoved = false;
+
+  constructor(
+    context: TaskContext,
+    queues: readonly RecordQueue[],
+    committed: readonly TaskOffset[],
+    repartitions: readonly TimedRepartition[],
+  ) {
+    const repartitionOf = (queue: RecordQueue) => repartitions.find(({ topic }) => topic === queue.topic);
+    this.#context = context;
+    this.queues = queues;
+    this.#repartitions = queues.filter(repartitionOf);
+    this.#awaitedByTables = this.#repartitions.filter((queue) => !repartitionOf(queue)!.isCyclic);
+    this.#idleRule = new IdleRule(context.settings.partitionIdleMs);
+    for (const queue of this.#repartitions) queue.upstream = new UpstreamWatermark();
+
+    for (const { topic, offset, metadata } of committed) {
+      const queue = queues.find((each) => each.topic === topic);
+      if (queue === undefined) continue;
+      const { partitionTimeMs, times } = readCommitMetadata(metadata);
+      const watermarkMs = new Map(times).get(WATERMARK);
+      queue.position = offset;
+      queue.timeMs = queue.eventTimeMs = partitionTimeMs;
+      if (queue.upstream !== undefined) queue.upstream.ms = watermarkMs ?? -1;
+      this.#highestMs = Math.max(this.#highestMs, partitionTimeMs);
+    }
+    this.#starvedMs = this.#highestMs;
+    this.updateWatermarks();
+  }
+
+  get barrier(): Barrier {
+    return {
+      inputs: this.queues.map(({ topic, nextOffset: offset, eventTimeMs: timeMs }) => ({ topic, offset, timeMs })),
+      times: [],
+    };
+  }
+
+  /** Whether the lag of all inputs is known, and so is the progress of the tasks that write to them. */
+  get isKnown(): boolean {
+    return this.queues.every(({ lag, upstream }) => lag !== undefined && upstream?.isKnown !== false);
+  }
+
+  /** The wall-clock time at which an idle input may stop holding back the others. */
+  get idleDeadlineMs(): number {
+    return this.queues.length > 1 ? this.#idleRule.deadlineMs : NEVER;
+  }
+
+  /** Applies the reports of upstream tasks whose records are processed. Returns true if anything has changed. */
+  updateWatermarks(): boolean {
+    let hasChanged = false;
+    this.#limitMs = NEVER;
+    for (const { upstream, nextOffset } of this.#repartitions) {
+      hasChanged = upstream!.update(nextOffset) || hasChanged;
+      this.#limitMs = Math.min(this.#limitMs, Math.max(upstream!.ms, this.#assumedMs));
+    }
+    this.#raiseStreamTime();
+    return hasChanged;
+  }
+
+  measure(nowMs: number): Progress {
+    const { queues } = this;
+    this.hasMoved = false;
+    const isEmpty = ({ length, lag }: RecordQueue): boolean => length === 0 && lag === 0;
+    const results = this.#idleRule.apply(
+      nowMs,
+      queues.map((queue) => ({
+        name: queue.topic,
+        timeMs: queue.upstream?.ms ?? queue.eventTimeMs,
+        offset: queue.nextOffset,
+        isCaughtUp: isEmpty(queue) && queue.upstream?.isIdle !== false,
+      })),
+    );
+
+    const watermarks = new Map(queues.map(({ topic }, index) => [topic, results[index]!.watermarkMs]));
+    this.#assumedMs = Math.min(...this.#repartitions.map(({ topic }) => watermarks.get(topic)!));
+    const isCaughtUp = queues.every((queue) => isEmpty(queue) && queue.upstream?.isCaughtUp !== false);
+    return { nowMs, watermarks, isCaughtUp, holds: new Map() };
+  }
+
+  /**
+   * Processes the oldest record of all inputs.
+   *
+   * Code path: streams-record, step 2 — takes the oldest record of all inputs, but first waits for any input that has
+   * lag and an empty queue.
+   */
+  take(stage: Receiver): number {
+    const context = this.#context;
+    let oldest: RecordQueue | undefined;
+    let oldestMs = NEVER;
+    let hasEmpty = false;
+
+    for (const queue of this.queues) {
+      hasEmpty ||= queue.length === 0;
+      if (queue.length === 0) continue;
+      const head = queue.peek();
+      if (head === undefined) return context.loads > 0 ? 0 : 1;
+      if (head.timestamp >= oldestMs) continue;
+      oldest = queue;
+      oldestMs = head.timestamp;
+    }
+
+    if (oldest === undefined) return 0;
+    if (hasEmpty && this.#waitsForEmptyInput(oldest, oldestMs)) return 0;
+    if (hasEmpty && oldestMs > this.#starvedMs) this.#starvedMs = oldestMs;
+    context.isStarved ||= hasEmpty || oldestMs < this.#starvedMs;
+    this.hasMoved = true;
+    if (oldestMs > this.#highestMs && !isFarAhead(context, oldestMs)) {
+      this.#highestMs = oldestMs;
+      this.#raiseStreamTime();
+    }
+
+    oldest.processHead();
+    stage.endRecord();
+    return 1;
+  }
+
+  #raiseStreamTime(): void {
+    const timeMs = Math.min(this.#highestMs, this.#limitMs);
+    if (timeMs > this.#context.streamTimeMs) this.#context.streamTimeMs = timeMs;
+  }
+
+  /**
+   * Whether to wait for an empty input before processing `next`. An input with lag may hold an older record, so the
+   * task waits for it without a time limit (KIP-695). A table also waits for older records that upstream tasks have yet
+   * to write, or those would be joined with the table's future.
+   */
+  #waitsForEmptyInput(next: RecordQueue, nextMs: number): boolean {
+    const { nowMs, settings } = this.#context;
+    if (settings.maxIdleMs < 0) return false;
+    let endsMs = 0;
+    for (const queue of this.queues) {
+      if (queue.length > 0) continue;
+      if (queue.lag !== 0) return true;
+      queue.emptySinceMs ??= nowMs;
+      endsMs = Math.max(endsMs, queue.emptySinceMs + settings.maxIdleMs);
+    }
+
+    if (next.source.role === 'table')
+      for (const { length, upstream } of this.#awaitedByTables)
+        if (length === 0 && !upstream!.isCaughtUp && upstream!.ms < nextMs) return true;
+    if (nowMs >= endsMs || settings.maxIdleMs === 0) return false;
+    this.waitDeadlineMs = endsMs;
+    return true;
+  }
+}
+
+/** Returns the offsets to commit. `watermarks` are committed only if other tasks or a later owner need them. */
+export function toOffsets({ inputs, times }: Barrier, watermarks: ReadonlyMap<string, number>): TaskOffset[] {
+  return inputs
+    .filter(({ offset }) => offset >= 0)
+    .map(({ topic, offset, timeMs: partitionTimeMs }) => {
+      const watermarkMs = watermarks.get(topic) ?? -1;
+      const all = watermarkMs < 0 ? times : [...times, [WATERMARK, watermarkMs] as const];
+      return { topic, offset, metadata: writeCommitMetadata({ partitionTimeMs, times: all }) };
+    });
+}

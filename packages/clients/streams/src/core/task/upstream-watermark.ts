@@ -1,0 +1,41 @@
+import type { UpstreamReport } from './task-ports.ts';
+
+const MAX_PENDING = 1024;
+
+/**
+ * The watermark of one partition of a repartition topic. A report on the writing tasks counts only once the records
+ * that they had written by then are processed.
+ */
+export class UpstreamWatermark {
+  ms = -1;
+  /** Whether the writing tasks have no input left, and all their records are processed. */
+  isCaughtUp = false;
+  /** Whether, in addition, their inputs are idle and they hold back no result. */
+  isIdle = false;
+  /** False before the first report, and while no report can be obtained. */
+  isKnown = false;
+  #pending: UpstreamReport[] = [];
+  #applied: UpstreamReport | undefined;
+
+  add(report: UpstreamReport | undefined): void {
+    this.isKnown = report !== undefined;
+    if (report === undefined) return;
+    // A task that is far behind keeps every second report, so its watermark advances in larger steps.
+    if (this.#pending.length >= MAX_PENDING) this.#pending = this.#pending.filter((_, index) => index % 2 === 1);
+    this.#pending.push(report);
+  }
+
+  /** Applies the reports that end at or before `nextOffset`. Returns true if anything has changed. */
+  update(nextOffset: number): boolean {
+    const [beforeMs, wasIdle] = [this.ms, this.isIdle];
+    while (this.#pending.length > 0 && this.#pending[0]!.endOffset <= nextOffset) {
+      this.#applied = this.#pending.shift()!;
+      this.ms = Math.max(this.ms, this.#applied.watermarkMs);
+    }
+
+    const isCurrent = this.isKnown && this.#pending.length === 0 && this.#applied?.endOffset === nextOffset;
+    this.isCaughtUp = isCurrent && this.#applied!.isCaughtUp;
+    this.isIdle = isCurrent && this.#applied!.isIdle;
+    return this.ms !== beforeMs || this.isIdle !== wasIdle;
+  }
+}
