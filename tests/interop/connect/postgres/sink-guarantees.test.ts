@@ -77,6 +77,26 @@ test('the guarantees of the PostgreSQL sink', async (t) => {
     assert.deepEqual(await idsOf('shop_cut'), [1]);
   });
 
+  await t.test(
+    'follows its group once the connector has run in another cluster, and still repeats nothing',
+    async () => {
+      await postgres.query('create table shop_moved (id int)');
+      const [event, partition] = [eventsOf('moved', {}), { topic: 'shop.moved', partition: 0 }];
+      await using first = await start('moved', APPENDS);
+      await first.put([event('c', 0, {})]);
+      await postgres.query(
+        `insert into skarab_sink_offsets (connector, cluster_id, topic, partition, next_offset) values ('moved', 'other', 'shop.moved', 0, 9)`,
+      );
+
+      await using second = await start('moved', APPENDS);
+      assert.deepEqual(await second.assign([partition]), []);
+      await second.put([0, 5].map((id) => ({ ...event('c', id, {}), offset: id })));
+      assert.deepEqual(await idsOf('shop_moved'), [0, 5]);
+      await using third = await start('moved', APPENDS);
+      assert.partialDeepStrictEqual(await third.assign([partition]), [{ offset: 6 }]);
+    },
+  );
+
   await t.test('forgets its position if the table was dropped, even if a new one has its name', async () => {
     await using first = await start('again');
     await first.put([eventsOf('again', {})('c', 1, {})]);

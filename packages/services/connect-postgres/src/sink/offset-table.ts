@@ -65,6 +65,15 @@ export class OffsetTable {
     );
   }
 
+  /** Returns the partitions whose position is older than one that the connector has stored for another cluster. */
+  async superseded(partitions: readonly TopicPartition[]): Promise<TopicPartition[]> {
+    const rows = await this.#connection.query(
+      `select topic, partition from ${OFFSETS_TABLE} own where ${this.#rowsOf(partitions)} and exists (select from ${OFFSETS_TABLE}
+        where connector = own.connector and cluster_id <> own.cluster_id and next_offset is not null and age(xmin) between 0 and age(own.xmin))`,
+    );
+    return rows.map(([topic, partition]) => ({ topic: topic!, partition: Number(partition) }));
+  }
+
   /** Whether a record follows those that were written to a table that has since been dropped. */
   async followsDropped(origin: PartitionOffset): Promise<boolean> {
     const end = `case when ${IS_DROPPED} then next_offset else dropped_at end`;

@@ -103,7 +103,11 @@ export class PostgresSinkTask implements SinkTask {
       await offsets?.claim(partitions);
       const stored = (await offsets?.read(partitions)) ?? [];
       this.#positions.assign(partitions, stored);
-      return [...rewinds.filter((one) => this.#positions.get(one) === undefined), ...stored];
+      // After a failback, the translated offset of the group is ahead of the position from before the failover. The
+      // task then starts at the group's offset, and still skips the records below the position.
+      const superseded = new Set((await offsets?.superseded(partitions))?.map(keyOf));
+      const current = stored.filter((one) => !superseded.has(keyOf(one)));
+      return [...rewinds.filter((one) => this.#positions.get(one) === undefined), ...current];
     });
   }
 
