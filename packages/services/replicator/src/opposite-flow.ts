@@ -1,7 +1,7 @@
 /** The flow that a failback runs, from the target of a flow to its source. */
 import { FlowStateReader } from '@skarab/connect-mirror/flow';
 import type { FlowSnapshot, PartitionSnapshot } from './core/flow-snapshot.ts';
-import type { Flow } from './core/flows.ts';
+import { type Flow, isEnabled } from './core/flows.ts';
 import { reverseFile } from './core/reverse-file.ts';
 import { type FlowClients, type FlowOptions, openFlow } from './flow-clients.ts';
 import { FlowReader } from './flow-reader.ts';
@@ -12,8 +12,8 @@ export function reverseOptions(options: FlowOptions, flow: Flow): FlowOptions {
 }
 
 /**
- * Returns the partitions of the opposite flow if a failback has run it. Only its map can translate the offsets of the
- * records that it has brought into the source.
+ * Returns the partitions of the opposite flow if the file enables it, or a failback has run it. Only its map can
+ * translate the offsets of the records that it has brought into the source.
  *
  * @throws the errors of Kafka.
  */
@@ -23,7 +23,9 @@ export async function readReturned(
   { sourceError }: FlowSnapshot,
 ): Promise<readonly PartitionSnapshot[]> {
   await using state = new FlowStateReader(context, 'source');
-  if (sourceError !== undefined || (await state.read(source)).phase !== 'failedOver') return [];
+  if (sourceError !== undefined) return [];
+  const isActive = isEnabled(options.properties, { source: flow.target, target: flow.source });
+  if (!isActive && (await state.read(source)).phase !== 'failedOver') return [];
   await using reader = new FlowReader(openFlow(reverseOptions(options, flow)));
   return (await reader.read()).partitions;
 }

@@ -248,7 +248,7 @@ test('a recopy keeps records that only the copy has, and a failover skips none t
   await b.admin.deleteRecords({ topic: 'A.t', partition: 0, before: 2 });
   assert.equal(await problems(), '');
   await b.admin.deleteRecords({ topic: 'A.t', partition: 0, before: 3 });
-  assert.match(await problems(), /would skip records that the target has deleted: g\./);
+  assert.match(await problems(), /would skip records that their copies lack: g\./);
   await assert.rejects(failover({ properties }), /would skip records.*--force/);
 });
 
@@ -274,4 +274,49 @@ test('the status names a topic that ACLs now hide, and a copy with too many part
   const denial = { principal: 'User:ANONYMOUS', host: '*', operation: 'ALL', permissionType: 'DENY' } as const;
   await a.admin.createAcls({ resourceType: 'TOPIC', resourceName: 'hidden', patternType: 'LITERAL', ...denial });
   await shows(/hide the topics hidden/);
+});
+
+test('a source that is restored from a backup while the flow is stopped is a gap, and no record is skipped', async (t) => {
+  const { a, b, properties, copied } = await setUp(t);
+  await produce(a, 't', numbers(0, 3));
+  const from = await a.broker.snapshot();
+  // Both histories have one start after the backup, and so the same leader epoch.
+  const continueWith = async (values: string[]) => {
+    const source = await startSide(t, { from });
+    await produce(source, 't', values);
+    return Replicator.start({ properties: { ...properties, 'A.bootstrap.servers': source.broker.bootstrapServers } });
+  };
+  {
+    await using _ = await continueWith(numbers(3, 6));
+    await copied(numbers(0, 6));
+  }
+
+  await using _ = await continueWith(numbers(10, 15));
+  await copied([...numbers(0, 6), ...numbers(0, 3), ...numbers(10, 15)]);
+  assert.equal(JSON.parse((await valuesIn(b, 'mm2-gaps.A.internal'))[0]!).reason, 'truncated');
+});
+
+test('with a flow in each direction, the first failover translates the offsets in the remote topic too', async (t) => {
+  const { a, b, properties, start } = await setUp(t, { 'B->A.enabled': 'true' });
+  await b.admin.createTopics({ name: 'u' });
+  await produce(b, 'u', numbers(0, 10));
+  await using _ = await start();
+  await eventually(async () => assert.equal((await valuesIn(a, 'B.u')).length, 10));
+  await commit(a, 'g', 'B.u', 7);
+  await eventually(async () => {
+    const { groups } = await failover({ properties, flow: 'A->B', isDryRun: true });
+    assert.partialDeepStrictEqual(groups, [{ offsets: [{ topic: 'u', offset: 7 }] }]);
+  });
+});
+
+test('a failover is refused if a transform routes the records to another topic', async (t) => {
+  const router = { type: 'org.apache.kafka.connect.transforms.RegexRouter', regex: 'A.t', replacement: 'other' };
+  const settings = Object.entries(router).map(([name, value]) => [`A->B.transforms.r.${name}`, value]);
+  const more = { 'A->B.transforms': 'r', 'offset.flush.interval.ms': '100', ...Object.fromEntries(settings) };
+  const { a, b, properties, problems, start } = await setUp(t, more);
+  await b.admin.createTopics({ name: 'other' });
+  await produce(a, 't', numbers(0, 3));
+  await using _ = await start();
+  await eventually(async () => assert.match(await problems(), /route or drop all records of t-0/));
+  await assert.rejects(failover({ properties }), /cannot be translated.*--force/);
 });

@@ -22,7 +22,7 @@ const GROUP_STATES: Readonly<Record<GroupPlan['state'], string>> = {
   active: 'ready once its members stop',
   ahead: 'has read records that are not replicated',
   untranslated: 'would read a partition from its start',
-  skips: 'would skip records that the target has deleted',
+  skips: 'would skip records that the copy lacks',
   moved: 'has members in the target',
   checkpoint: 'continues at its last checkpoint',
 };

@@ -16,6 +16,12 @@
 import { isUuid, type Uuid } from '@skarab/base';
 import type { SourceKey } from '@skarab/connector';
 
+/** The last replicated record: its offset, and an upper bound of its timestamp. */
+export interface LastRecord {
+  readonly offset: number;
+  readonly timestamp: number;
+}
+
 /** A stored source offset. The JVM stores only `offset`. */
 export interface StoredPosition {
   /** The next offset to replicate. */
@@ -23,6 +29,7 @@ export interface StoredPosition {
   readonly topicId: Uuid | undefined;
   /** The leader epoch of the record before `offset`. */
   readonly leaderEpoch: number | undefined;
+  readonly lastRecord?: LastRecord | undefined;
   readonly targetTopicId: Uuid | undefined;
   /** See `WithheldRuns.baseOffset`. It is also a lower bound on the end of the remote partition. */
   readonly copyOffset: number | undefined;
@@ -37,7 +44,9 @@ const numberOf = (value: unknown): number | undefined => (typeof value === 'numb
 
 export function parsePosition(stored: SourceKey | undefined): StoredPosition | undefined {
   if (typeof stored?.['offset'] !== 'number') return undefined;
+  const [offset, timestamp] = [numberOf(stored['lastOffset']), numberOf(stored['lastTimestamp'])];
   return {
+    ...(offset !== undefined && timestamp !== undefined && { lastRecord: { offset, timestamp } }),
     offset: Math.max(0, stored['offset'] + 1),
     topicId: idOf(stored['topicId']),
     leaderEpoch: numberOf(stored['leaderEpoch']),

@@ -1,6 +1,7 @@
 /** Decides which partitions of a task are fetched, and from where: at the start, after a blockage, and after a gap. */
+import { CorruptDataError } from '@skarab/base';
 import type { Admin } from '@skarab/client';
-import type { BatchReader, Discontinuity } from '@skarab/client/batches';
+import type { BatchReader, Discontinuity, FetchedBatches } from '@skarab/client/batches';
 import type { SourceItem, SourcePosition, SourceTaskContext } from '@skarab/connector';
 import { fetchTopicIds } from '../clients.ts';
 import { nameOf } from '../core/checkpoint-plan.ts';
@@ -35,6 +36,8 @@ export class FetchPositions {
   readonly #parts: TaskParts;
   /** Why a remote partition accepts no records, by its name. */
   #unwritable = new Map<string, string>();
+  /** The partitions whose last replicated record is yet to be read again, and whether that is being fetched. */
+  readonly #unchecked = new Map<MirroredPartition, boolean>();
 
   constructor(parts: TaskParts) {
     this.#parts = parts;
@@ -93,9 +96,10 @@ export class FetchPositions {
     partition.targetTopicId = target?.topicId;
 
     if (plan.kind === 'resume') {
-      const { offset, topicId, leaderEpoch, copyOffset = 0, truncatedEnd, isExact } = plan.position;
+      const { offset, topicId, leaderEpoch, copyOffset = 0, truncatedEnd, isExact, lastRecord } = plan.position;
+      if (lastRecord !== undefined) this.#unchecked.set(partition, false);
       if (truncatedEnd !== undefined) partition.truncated = [offset, truncatedEnd];
-      Object.assign(partition, { topicId, isExact: isExact && isExactlyOnce });
+      Object.assign(partition, { topicId, lastRecord, isExact: isExact && isExactlyOnce });
       partition.withheldRuns.baseOffset = copyOffset;
       partition.moveTo(offset, leaderEpoch);
       partition.downstreamEndOffset = copyOffset;
@@ -151,6 +155,7 @@ export class FetchPositions {
 
   #fetchFrom(partition: MirroredPartition): void {
     if (this.#block(partition)) return;
+    if (this.#unchecked.has(partition)) this.#unchecked.set(partition, false);
     if (partition.blockage?.cause !== 'unreadable') partition.blockage = undefined;
     this.#parts.reader.seek(partition, partition.passedOffset, partition.topicId, partition.leaderEpoch);
   }
@@ -158,6 +163,45 @@ export class FetchPositions {
   blockUnreadable(partition: MirroredPartition, { message }: Error): void {
     partition.blockage = { cause: 'unreadable', reason: `${nameOf(partition)} cannot be read: ${message}` };
     this.#parts.reader.stop(partition);
+  }
+
+  /** Whether the results of a partition belong to `checkLastRecord`, and must not be replicated. */
+  isChecking(partition: MirroredPartition, { kind }: FetchedBatches | Discontinuity): boolean {
+    // Before that fetch, a discontinuity concerns the position itself, and says more than the check would.
+    return this.#unchecked.get(partition) === true || (this.#unchecked.has(partition) && kind === 'batches');
+  }
+
+  /**
+   * Reads the last replicated record again before a task continues after it. A source that was restored from a backup
+   * can have the same topic ID and leader epoch, but a newer record at that offset. Returns the new position if so.
+   */
+  async checkLastRecord(partition: MirroredPartition, result: FetchedBatches | Discontinuity): Promise<SourceItem[]> {
+    const { offset, timestamp } = partition.lastRecord!;
+    if (!this.#unchecked.get(partition)) {
+      this.#unchecked.set(partition, true);
+      this.#parts.reader.seek(partition, offset, partition.topicId);
+      return [];
+    }
+    if (result.kind === 'batches' && result.offset !== offset) return [];
+
+    this.#unchecked.delete(partition);
+    if (result.kind !== 'batches' || (timestampAt(offset, result) ?? timestamp) <= timestamp) {
+      this.#fetchFrom(partition);
+      return [];
+    }
+    const { topic, partition: index, topicId = null, passedOffset } = partition;
+    const { gaps, reader, context } = this.#parts;
+    await gaps.report({
+      topic,
+      partition: index,
+      reason: 'truncated',
+      firstOffset: offset,
+      lastOffset: passedOffset - 1,
+      topicId,
+    });
+    partition.isAtStart = true;
+    const [start] = await reader.offsetsAt('earliest', [partition], { signal: context.signal });
+    return [this.#restartAt(partition, start!)];
   }
 
   /**
@@ -191,9 +235,26 @@ export class FetchPositions {
       partition.isAtStart ||= offset > end;
     }
 
-    const position = partition.moveTo(next);
+    return this.#restartAt(partition, next);
+  }
+
+  #restartAt(partition: MirroredPartition, offset: number): SourceItem {
+    partition.lastRecord = undefined;
+    this.#unchecked.delete(partition);
+    const position = partition.moveTo(offset);
     this.#fetchFrom(partition);
     this.#parts.context.requestCommit();
     return position;
+  }
+}
+
+/** Returns the timestamp of the record at an offset, or undefined if compaction has removed it or it is unreadable. */
+function timestampAt(offset: number, { batches }: FetchedBatches): number | undefined {
+  try {
+    const [batch] = batches;
+    return batch && Iterator.from(batch.records()).find((record) => record.offset === offset)?.timestamp;
+  } catch (error) {
+    if (error instanceof CorruptDataError) return undefined;
+    throw error;
   }
 }

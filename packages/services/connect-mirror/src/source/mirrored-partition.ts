@@ -2,6 +2,7 @@
 import { type Uuid, ZERO_UUID } from '@skarab/base';
 import type { SourceKey, SourcePosition, SourceRecord, TopicPartition } from '@skarab/connector';
 import type { TopicIds, Truncation } from '../core/formats.ts';
+import type { LastRecord } from '../core/start-plan.ts';
 import { WithheldRuns } from '../core/withheld-runs.ts';
 
 /** The upstream offsets of an item's records, as ranges of consecutive offsets. */
@@ -48,6 +49,7 @@ export class MirroredPartition implements TopicPartition {
   targetTopicId: Uuid | undefined;
   /** The leader epoch of the record before the position, or -1. */
   leaderEpoch = -1;
+  lastRecord: LastRecord | undefined;
   /** See `StoredPosition.isExact`. Runs then need not be withheld. */
   isExact = false;
   /**
@@ -115,6 +117,10 @@ export class MirroredPartition implements TopicPartition {
     const sourceOffset: Record<string, number | string | boolean> = { offset: offset - 1 };
     if (topicId !== undefined && topicId !== ZERO_UUID) sourceOffset['topicId'] = topicId;
     if (leaderEpoch >= 0) sourceOffset['leaderEpoch'] = leaderEpoch;
+    if (this.lastRecord !== undefined) {
+      sourceOffset['lastOffset'] = this.lastRecord.offset;
+      sourceOffset['lastTimestamp'] = this.lastRecord.timestamp;
+    }
     if (targetTopicId !== undefined) {
       sourceOffset['targetTopicId'] = targetTopicId;
       sourceOffset['copyOffset'] = this.withheldRuns.baseOffset;
@@ -142,6 +148,7 @@ export class MirroredPartition implements TopicPartition {
     };
     this.isAtStart = false;
     this.truncated = undefined;
+    this.lastRecord = { offset: endOf(ranges) - 1, timestamp };
     const { sourcePartition, sourceOffset } = this.moveTo(endOf(ranges), leaderEpoch);
     return { topic: this.remoteTopic, partition: this.partition, sourcePartition, sourceOffset, writeContext };
   }

@@ -22,7 +22,7 @@ export interface GroupPlan extends GroupOffsets {
    * - `active`: the same, but it has members in the source.
    * - `ahead`: it has read records that are not replicated yet, and would read them again.
    * - `untranslated`: an offset has no translation, so the group would start at the beginning of that partition.
-   * - `skips`: the copy has lost records at its start that the group has not read, and that the source still has.
+   * - `skips`: the copy lacks records at its start that the group has not read, and that the source still has.
    * - `moved`: it has members in the target, and is left alone.
    * - `checkpoint`: the source does not respond, so the group continues at its last checkpoints.
    */
@@ -74,11 +74,14 @@ function planFromSource(
     if (log === undefined) return [];
     const firstKept = copied?.ids && copied.map.runsOf(copied.ids)?.translateBack(log.start);
     isSkipping ||=
-      (byMap ?? 0) < log.start && (firstKept ?? 0) > Math.max(one.offset, copied?.source?.start ?? Infinity);
+      (byMap ?? -1) < log.start && (firstKept ?? 0) > Math.max(one.offset, copied?.source?.start ?? Infinity);
     let offset = Math.min(Math.max(byMap ?? 0, byOpposite ?? 0, log.start), log.end);
 
-    // Records that stayed behind at the last failover lie before those that came back, and the group has not read them.
     const previous = present.get(nameOf(place)) ?? null;
+    // The group has read the original topic itself, up to its offset there.
+    if (copied === undefined && byOpposite === undefined) offset = Math.max(offset, Math.min(previous ?? 0, log.end));
+
+    // Records that stayed behind at the last failover lie before those that came back, and the group has not read them.
     const [from, to] = state.stranded?.[nameOf(place)] ?? [];
     if (from !== undefined && previous !== to)
       offset = Math.min(offset, previous !== null && previous > from && previous < to! ? previous : from);
@@ -105,7 +108,7 @@ export function skipProblems(groups: readonly GroupPlan[]): string[] {
   const names = groups.filter(({ state }) => state === 'skips').map(({ groupId }) => groupId);
   if (names.length === 0) return [];
   return [
-    `These groups would skip records that the target has deleted: ${listSome(names)}. Let them catch up, or run skarab replicate recopy for their topics.`,
+    `These groups would skip records that their copies lack: ${listSome(names)}. Let them catch up, or run skarab replicate recopy for their topics.`,
   ];
 }
 

@@ -35,7 +35,7 @@ import { type FlowClients, type FlowOptions, openFlow } from '../flow-clients.ts
 import { FlowReader } from '../flow-reader.ts';
 import { readReturned } from '../opposite-flow.ts';
 import { syncBeforeFailover } from './configurations.ts';
-import { gapProblems, openTransactions, type TopicStatus, topicStatuses } from './status.ts';
+import { gapProblems, openTransactions, routingProblems, type TopicStatus, topicStatuses } from './status.ts';
 
 export interface OperationOptions extends FlowOptions {
   /** Only reports what would happen now. */
@@ -218,7 +218,7 @@ export async function failover(options: OperationOptions): Promise<FailoverRepor
   const onRound = async ({ isRunning }: FlowSnapshot, isBehind: boolean): Promise<string[]> =>
     isBehind && !isRunning ? ['No replicator runs this flow. Start it.'] : [];
   const groups = planGroups(snapshot, opposite);
-  const skips = skipProblems(groups);
+  const skips = [...routingProblems(clients, snapshot), ...skipProblems(groups)];
   const notesOf = async (last: FlowSnapshot): Promise<string[]> => [
     ...gapProblems(last),
     ...skips,

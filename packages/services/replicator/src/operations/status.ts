@@ -8,7 +8,7 @@ import {
   sentenceFor,
 } from '../core/flow-snapshot.ts';
 import { type GroupPlan, planGroups, skipProblems } from '../core/group-plan.ts';
-import { type FlowOptions, selectFlows } from '../flow-clients.ts';
+import { type FlowClients, type FlowOptions, selectFlows } from '../flow-clients.ts';
 import { FlowReader } from '../flow-reader.ts';
 import { readReturned } from '../opposite-flow.ts';
 
@@ -63,6 +63,15 @@ export function gapProblems(snapshot: FlowSnapshot): string[] {
   ];
 }
 
+/** Returns a sentence for the partitions whose records the transforms of the flow write elsewhere, if there are any. */
+export const routingProblems = ({ context }: FlowClients, { partitions }: FlowSnapshot): string[] =>
+  sentenceFor(
+    context.properties['transforms'] ? partitions : [],
+    ({ source, target, position = 0 }) => target?.end === 0 && position > (source?.start ?? 0),
+    (names) =>
+      `The transforms route or drop all records of ${names}, so the offsets of groups cannot be translated. To keep the names of topics, use IdentityReplicationPolicy.`,
+  );
+
 function problemsOf(snapshot: FlowSnapshot): string[] {
   const { state, isRunning, partitions, sourceError, problems } = snapshot;
   const ofPhase = PHASE_PROBLEMS[state.phase];
@@ -95,7 +104,11 @@ export function readStatus(options: FlowOptions): Promise<FlowStatus[]> {
         phase: snapshot.state.phase,
         topics: topicStatuses(snapshot.partitions),
         groups,
-        problems: [...problemsOf(snapshot), ...(snapshot.state.phase === 'failedOver' ? [] : skipProblems(groups))],
+        problems: [
+          ...problemsOf(snapshot),
+          ...routingProblems(reader.clients, snapshot),
+          ...(snapshot.state.phase === 'failedOver' ? [] : skipProblems(groups)),
+        ],
       };
     }),
   );
