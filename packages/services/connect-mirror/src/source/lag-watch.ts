@@ -99,7 +99,8 @@ export class LagWatch {
       if (partition.lag === 0) partition.copiedUntilMs = askedMs;
       if (readableEnd !== undefined) map?.release(partition, readableEnd);
 
-      if (end === undefined) this.#wait(partition, 'offline', `${name} has no leader in the source, or was deleted.`);
+      if (end === undefined)
+        this.#wait(partition, 'offline', `${name} has no leader that responds in the source, or was deleted.`);
       else if (readableEnd !== undefined && readableEnd < end && readableEnd <= partition.copiedOffset)
         this.#wait(
           partition,
