@@ -1,6 +1,5 @@
 import { Buffer } from 'node:buffer';
 import type { ByteKey } from '../state/byte-store.ts';
-import type { RecordContext } from '../task/stream-record.ts';
 import type { Cache, TaskContext } from '../task/task-context.ts';
 import type { Header, InputRecord } from '../task/task-ports.ts';
 
@@ -16,8 +15,10 @@ export interface Update {
   timestamp: number;
   loggedAt: number;
   headers: readonly Header[];
-  /** The input record that has caused the update. Its bytes are kept only if they can become a dead letter. */
-  recordContext: RecordContext;
+  topic: string;
+  offset: number;
+  /** The input record that has caused the update. It is kept only if it can become a dead letter. */
+  record: InputRecord | undefined;
   size: number;
   older: Update | undefined;
   newer: Update | undefined;
@@ -69,7 +70,9 @@ export class RecordCache implements Cache {
         timestamp,
         loggedAt,
         headers,
-        recordContext: task.recordContext,
+        topic: '',
+        offset: 0,
+        record: undefined,
         size: 0,
         older: undefined,
         newer: undefined,
@@ -86,7 +89,9 @@ export class RecordCache implements Cache {
     // Copy the bytes. They are views into the fetch response, and would keep all of it in memory.
     const { topic, offset, record } = task.recordContext;
     const input = this.#keepsInputs && record !== undefined ? copyRecord(record) : undefined;
-    update.recordContext = { topic, offset, record: input };
+    update.topic = topic;
+    update.offset = offset;
+    update.record = input;
     update.headers = copyHeaders(headers);
     if (input !== undefined) update.size += (input.keyBytes?.length ?? 0) + (input.valueBytes?.length ?? 0);
     for (const { value } of headers) update.size += OVERHEAD_SIZE + (value?.length ?? 0);

@@ -109,9 +109,9 @@ export class TableWriter<S extends TableStore = TableStore> {
     this.update(id, this.#sendsOldValues || this.#cache !== undefined ? this.read(id) : undefined, record);
   }
 
-  #publish({ id, before, timestamped, timestamp, loggedAt, headers, recordContext }: Update): void {
+  #publish({ id, before, timestamped, timestamp, loggedAt, headers, topic, offset, record }: Update): void {
     const { store } = this;
-    this.#node.resume(recordContext, { timestamp, headers }, () => {
+    this.#node.resume({ topic, offset, record }, { timestamp, headers }, () => {
       store.log(id, timestamped, loggedAt);
       if (!this.#forwards) return;
       this.#node.forward(
