@@ -174,3 +174,24 @@ test('commits other partitions during a call that outlasts the transaction timeo
   await untilLatest('out', { before: 'before', other: 'other', slow: 'slow', after: 'after' });
   assert.ok(!events.some(({ type }) => type === 'aborted'));
 });
+
+test('fetches for other tasks while a table with a backlog waits for them, and joins each record with its own time', async (t) => {
+  const { broker, start, untilLatest } = await sceneOf(t, { a: 1, b: 1, out: 1 });
+  const app = built((app) =>
+    app
+      .stream(a)
+      .selectKey(() => 'tea')
+      .join(app.table(b), (order, price) => ({ order, price }), { name: 'j', key: text })
+      .map(({ order, price }) => ({ key: order, value: price }))
+      .to(out),
+  );
+  const times = Array.from({ length: 600 }, (_, index) => 10 * index);
+  await broker.produce(
+    'b',
+    times.map((timestamp) => ({ key: 'tea', value: String(timestamp), timestamp })),
+  );
+  for (const timestamp of [55, 105, 155]) await broker.produce('a', { key: 'o', value: String(timestamp), timestamp });
+
+  await start(app, { maxQueuedRecords: 1, consumer: { fetchMaxBytes: 1, fetchMaxWaitMs: 50 } });
+  await untilLatest('out', { 55: '50', 105: '100', 155: '150' });
+});

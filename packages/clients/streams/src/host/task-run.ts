@@ -46,6 +46,7 @@ export class TaskRun {
   readonly #inputs: readonly AssignedPartition[];
   /** The acknowledged end offset of each changelog, by topic name. */
   readonly #written = new Map<string, WrittenOffset>();
+  readonly #backedUp = new Set<AssignedPartition>();
   #stepRecords = 1;
 
   constructor(dependencies: MemberDependencies, start: TaskStart, { collector, globals, cacheBytes }: RunDependencies) {
@@ -127,8 +128,9 @@ export class TaskRun {
   step(): number {
     const { clock } = this.#dependencies.context;
     const startMs = clock.monotonicMs();
-    this.#feed(startMs);
+    const isStarved = this.#feed(startMs);
     const count = this.#guarded(() => this.#task.process(clock.nowMs(), this.#stepRecords));
+    this.#pauseInputs(isStarved, count === 0);
     if (count === 0) return 0;
     const tookMs = clock.monotonicMs() - startMs;
     if (tookMs > STEP_MS) this.#stepRecords = Math.ceil(this.#stepRecords / 2);
@@ -192,7 +194,8 @@ export class TaskRun {
     }
   }
 
-  #feed(monotonicMs: number): void {
+  /** Passes fetched records to the task. Returns true if an input waits for a fetch. */
+  #feed(monotonicMs: number): boolean {
     const { inputs, context, config } = this.#dependencies;
     let isStarved = false;
 
@@ -209,11 +212,21 @@ export class TaskRun {
       this.#task.setPosition(topic, assigned.position!.offset, lag);
       isStarved ||= !assigned.hasRecords && lag !== 0;
     }
+    return isStarved;
+  }
 
-    // While one input is waiting for records, pause the inputs that already have records. Paused inputs do not count
-    // towards `fetchMaxBytes`, so they cannot block the fetch that the task needs.
+  /**
+   * Pauses the inputs that have fetched records which the task cannot take, because it waits for another input, for a
+   * call or for upstream tasks. Paused inputs do not count towards `fetchMaxBytes`, so they cannot block the fetches of
+   * other inputs and tasks, which may be what this task waits for.
+   */
+  #pauseInputs(isStarved: boolean, isWaiting: boolean): void {
+    const { inputs } = this.#dependencies;
     for (const assigned of this.#inputs) {
-      const isPaused = isStarved && assigned.hasRecords;
+      // A task with calls waits very often, so its input stays paused until the task has taken those records.
+      if (!assigned.hasRecords) this.#backedUp.delete(assigned);
+      else if (isWaiting && !isStarved) this.#backedUp.add(assigned);
+      const isPaused = (isStarved && assigned.hasRecords) || this.#backedUp.has(assigned);
       if (isPaused !== assigned.isPaused) inputs.reader.schedule();
       assigned.isPaused = isPaused;
     }
