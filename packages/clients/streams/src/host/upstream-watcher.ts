@@ -32,7 +32,7 @@ export class UpstreamWatcher {
     const { context, config, fail } = this.#dependencies;
     const intervalMs = Math.min(Math.max(config.commitIntervalMs, MIN_INTERVAL_MS), MAX_INTERVAL_MS);
     try {
-      while (this.#progress.repartitions.length > 0) {
+      while (this.#progress.repartitions.length > 0 && !signal.aborted) {
         await sleep(context.clock, intervalMs, signal);
         await this.#poll(signal);
       }
