@@ -120,6 +120,7 @@ export type {
 } from './producer/producer-record.ts';
 export type { GroupMetadata, OffsetToCommit, OpenTransaction, Transaction } from './producer/transaction.ts';
 export { FailedWrites, WriteError } from './producer/write-error.ts';
+export { type JsonOptions, json } from './serde/json.ts';
 export type {
   Deserializer,
   HeaderSource,
@@ -129,7 +130,7 @@ export type {
   SerializedWithHeaders,
   Serializer,
 } from './serde/serde.ts';
-export { boolean, bytes, float32, float64, int16, int32, int64, json, text } from './serde/serdes.ts';
+export { boolean, bytes, float32, float64, int16, int32, int64, text } from './serde/serdes.ts';
 export { createShareConsumer } from './share/create-share-consumer.ts';
 export type { AcknowledgedRecords } from './share/held-records.ts';
 export {

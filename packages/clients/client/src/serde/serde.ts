@@ -63,7 +63,8 @@ export interface Serde<T> extends Serializer<T>, Deserializer<T> {
    * on `use`:
    *
    * - `write`: afterwards, `serialize` returns no promise for this topic.
-   * - `read`: afterwards, `deserialize` needs no `prepare` for the records written so far.
+   * - `read`: afterwards, `deserialize` needs no `prepare` for the records written so far. If it still lacks something,
+   *   it starts to load that, and throws an error with `isLoading: true`, so that the work is repeated.
    */
   prepareTopic?(context: SerdeContext, use: 'write' | 'read'): Promise<void>;
 }

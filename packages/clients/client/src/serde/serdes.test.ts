@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { test } from 'node:test';
+import { json } from './json.ts';
 import type { Serde } from './serde.ts';
-import { boolean, float32, float64, int16, int32, int64, json, text } from './serdes.ts';
+import { boolean, float32, float64, int16, int32, int64, text } from './serdes.ts';
 
 const context = { topic: 't', isKey: false };
 const noHeaders = { header: () => undefined };

@@ -13,14 +13,6 @@ export const text: Serde<string> = {
   deserialize: (value) => bufferOf(value).toString(),
 };
 
-/** JSON in UTF-8. The type of the result is not checked. */
-export function json<T>(): Serde<T> {
-  return {
-    serialize: (value) => JSON.stringify(value) ?? refuse(value, 'JSON'),
-    deserialize: (value) => JSON.parse(bufferOf(value).toString()) as T,
-  };
-}
-
 /** Booleans as one byte, compatible with Java's BooleanSerializer. */
 export const boolean: Serde<boolean> = {
   serialize: (value) => Buffer.from([typeof value === 'boolean' ? Number(value) : refuse(value, 'a boolean')]),
@@ -91,6 +83,6 @@ function fixed<T>(size: number, write: (to: Buffer, value: T) => void, read: (fr
   };
 }
 
-function bufferOf(value: Uint8Array): Buffer {
+export function bufferOf(value: Uint8Array): Buffer {
   return Buffer.isBuffer(value) ? value : Buffer.from(value.buffer, value.byteOffset, value.byteLength);
 }
