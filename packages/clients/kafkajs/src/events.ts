@@ -49,7 +49,10 @@ export type RequestTimeoutEvent = InstrumentationEvent<SentRequest>;
 /** The size of a connection's request queue has changed. The size counts all requests in flight except the oldest. */
 export type RequestQueueSizeEvent = InstrumentationEvent<{ broker: string; clientId: string; queueSize: number }>;
 
-/** A liveness signal. A consumer emits this event every `heartbeatInterval` unless its heartbeats have stalled. */
+/**
+ * A liveness signal. A consumer emits this event every `heartbeatInterval` in which the coordinator has responded,
+ * unless a handler hangs.
+ */
 export type ConsumerHeartbeatEvent = InstrumentationEvent<Member & { groupGenerationId: number }>;
 /** The consumer has committed offsets. */
 export type ConsumerCommitOffsetsEvent = InstrumentationEvent<

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { PartitionAssigner } from 'kafkajs';
 import { limitMs, testOnBoth, testWithFaults } from '../../../../tests/harness/client-tests/both-brokers.ts';
-import { compare, kafkajs, type Library, ours } from './libraries.ts';
+import { eventually } from '../../../../tests/harness/eventually.ts';
+import { compare, kafkajs, type Library, openLibrary, ours } from './libraries.ts';
 
 function clientsOf(library: Library, bootstrapServers: string, clientId = 'events') {
   const options = {
@@ -137,3 +138,41 @@ testOnBoth('emits the events of a run without a rebalance', (broker) =>
     return types;
   }),
 );
+
+testWithFaults('emits no HEARTBEAT while a handler hangs, or the coordinator does not respond', async (broker) => {
+  await broker.createTopic({ topic: 'hangs', partitions: 1 });
+  await broker.produce('hangs', 'a');
+  const consumer = openLibrary(ours, broker).consumer({ groupId: 'hangs', heartbeatInterval: 20 });
+  let [events, responses] = [0, 0];
+  consumer.on(consumer.events.HEARTBEAT, () => events++);
+  consumer.on(consumer.events.REQUEST, ({ payload }) => (responses += Number(payload.apiName === 'Heartbeat')));
+  const [begun, release] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  await consumer.subscribe({ topic: 'hangs', fromBeginning: true });
+  await consumer.run({
+    eachMessage: () => {
+      begun.resolve();
+      return release.promise;
+    },
+  });
+  const during = async (count: number): Promise<number> => {
+    const before = { events, responses };
+    await eventually(async () => assert.ok(responses >= before.responses + count));
+    return events - before.events;
+  };
+
+  try {
+    await begun.promise;
+    assert.ok((await during(6)) <= 1);
+    release.resolve();
+    await eventually(async () => assert.ok((await during(2)) > 0));
+    broker.faults.delay('Heartbeat', 300, { times: 100 });
+    await during(1);
+    const before = { events, responses };
+    await during(2);
+    assert.ok(events - before.events <= responses - before.responses + 1);
+  } finally {
+    release.resolve();
+    broker.faults.clear();
+    await consumer.disconnect();
+  }
+});

@@ -267,6 +267,14 @@ export class Consumer<Key = Buffer, Value = Buffer>
     return this.#supply.subscription.classicGeneration;
   }
 
+  /**
+   * When the last heartbeat got a response, on the monotonic clock. Undefined without a group.
+   * @internal
+   */
+  get lastHeartbeatMs(): number | undefined {
+    return this.#supply.subscription.lastHeartbeatMs;
+  }
+
   /** Returns the current stalls. The list is empty while the consumer makes progress. */
   stalls(): Stall[] {
     return this.#supply.stalls();

@@ -61,6 +61,7 @@ export class GroupRun implements LocalMember {
   readonly #pauses = new Set<TopicPartition>();
   #ending: Promise<void> | undefined;
   #isClosed = false;
+  #reportedHeartbeatMs: number | undefined;
   readonly #startMs = Date.now();
   readonly #stopping = new AbortController();
   readonly #joined = Promise.withResolvers<void>();
@@ -198,8 +199,11 @@ export class GroupRun implements LocalMember {
 
   #onHeartbeat(): void {
     const { emit, cluster } = this.#deps;
-    const hasStalled = this.client.stalls().some(({ what }) => what === 'heartbeat');
-    if (this.membership?.memberId === '' || hasStalled) return;
+    const { lastHeartbeatMs } = this.client;
+    // Health checks rely on the events of kafkajs, which end when a handler hangs or the coordinator stops responding.
+    const isStuck = this.#runner.checkStuck();
+    if (isStuck || this.membership?.memberId === '' || lastHeartbeatMs === this.#reportedHeartbeatMs) return;
+    this.#reportedHeartbeatMs = lastHeartbeatMs;
     emit('HEARTBEAT', this.#member());
     // kafkajs emits these events even without a partition to fetch, and applications use them as a liveness signal.
     if (!this.client.assignment.every(({ topic, partition }) => this.#paused.has(topic, partition))) return;

@@ -66,6 +66,7 @@ export class Runner {
   /** The retries of each partition since its last successful batch. The key '' counts failures of the client itself. */
   readonly #retries = new Map<string, Retries>();
   #hasCrashed = false;
+  #hasProgressed = false;
 
   constructor(deps: RunnerDependencies) {
     this.#deps = deps;
@@ -81,6 +82,13 @@ export class Runner {
   get isCaller(): boolean {
     const caller = handled.getStore();
     return caller !== undefined && [...this.#current.values()].some(({ call }) => call === caller);
+  }
+
+  /** Returns whether a handler is running, and none has begun or called `heartbeat` since the last check. */
+  checkStuck(): boolean {
+    const isStuck = !this.#hasProgressed && [...this.#current.values()].some(({ call }) => call !== undefined);
+    this.#hasProgressed = false;
+    return isStuck;
   }
 
   /** Resolves when all handlers have ended. */
@@ -179,6 +187,7 @@ export class Runner {
 
   #call(state: BatchState, handler: () => Promise<void>): Promise<void> {
     state.call = {};
+    this.#hasProgressed = true;
     return handled.run(state.call, handler);
   }
 
@@ -251,6 +260,7 @@ export class Runner {
     return {
       heartbeat: async () => {
         received.keepAlive();
+        this.#hasProgressed = true;
         if (received.slice.isOver) await received.slice.renew();
         if (!received.isRevoked || received.isDone || state.isStale || !this.isRunning) return;
         throw new KafkaJSProtocolError(protocolFailure(ErrorCode.REBALANCE_IN_PROGRESS));
