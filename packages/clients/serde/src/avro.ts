@@ -11,7 +11,8 @@ import { SchemaSerde, type SerdeOptions } from './schema-serde.ts';
 export interface AvroOptions extends SerdeOptions {
   /**
    * The schema for writing records. It is also the reader schema: records that were written with other schema versions
-   * are converted to it. By default, each record is read with the schema that it was written with.
+   * are converted to it. By default, each record is read with the schema that it was written with, and is written again
+   * with that schema, like Java's `GenericRecord`.
    */
   readonly schema?: string | object | undefined;
   /** The registered schemas that define the types to which `schema` refers. */
@@ -47,7 +48,8 @@ export function avro<T = unknown>(options: AvroOptions): Serde<T> {
       ) => T;
     },
   };
-  return new SchemaSerde(options, format);
+  const isGeneric = schema === undefined && options.schemaId === undefined && options.useLatest !== true;
+  return new SchemaSerde(options, format, { isGeneric });
 }
 
 function payloadWriter(

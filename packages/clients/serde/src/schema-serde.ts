@@ -14,6 +14,7 @@ import type {
 import type { ParsedSchema } from '@skarab/schemas';
 import { contextPrefixOf, SUBJECT_NAMES, type SubjectNameStrategy, type SubjectNames } from './core/subject-name.ts';
 import { guidHeader, idPrefix, readSchemaTag, type SchemaTag, schemaHeader } from './core/wire-format.ts';
+import { type ReadSchema, ReadSchemas } from './read-schemas.ts';
 import { LoadingCache } from './registry/loading-cache.ts';
 import { RegistryError } from './registry/registry-error.ts';
 import type { RegisteredSchema, SchemaDefinition, SchemaRegistry } from './registry/schema-registry.ts';
@@ -95,8 +96,15 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
   readonly #pinned = new Map<string, TopicWriter<In>>();
   /** The topics whose records are deserialized without a call of `prepare`, keyed by `nameOf`. */
   readonly #readBack = new Set<string>();
+  /** Set if each value is written with the schema that it was read with. */
+  readonly #readSchemas: ReadSchemas | undefined;
+  /** The writers for those schemas, by topic and schema, or the error with which the registry has refused one. */
+  readonly #genericWriters = new LoadingCache<string, TopicWriter<In> | Error>(MAX_READ_TOPICS);
+  /** The topics that must be written synchronously with those schemas, keyed by `nameOf`. */
+  readonly #synchronous = new Set<string>();
 
-  constructor(options: SerdeOptions, format: SchemaFormat<In, Out>, { hasIndexes = false } = {}) {
+  constructor(options: SerdeOptions, format: SchemaFormat<In, Out>, { hasIndexes = false, isGeneric = false } = {}) {
+    this.#readSchemas = isGeneric ? ReadSchemas.of(options.registry) : undefined;
     this.#options = options;
     this.#format = format;
     this.#hasIndexes = hasIndexes;
@@ -106,6 +114,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
     value: In,
     context: SerdeContext,
   ): Serialized | SerializedWithHeaders | Promise<Serialized | SerializedWithHeaders> {
+    if (this.#readSchemas !== undefined) return this.#serializeGeneric(value, context, this.#readSchemas);
     const { topic, isKey } = context;
     const writers = isKey ? this.#keyWriters : this.#valueWriters;
     const writer = writers.get(topic);
@@ -122,14 +131,66 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
     return writers.load(topic, () => this.#openWriter(context)).then((opened) => write(opened, value, context));
   }
 
+  #serializeGeneric(value: In, context: SerdeContext, schemas: ReadSchemas): ReturnType<Serializer<In>['serialize']> {
+    let schema: ReadSchema;
+    try {
+      schema = schemas.find(value, context.isKey);
+    } catch (error) {
+      throw cannotWrite(context, error);
+    }
+
+    const name = `${nameOf(context)}/${schema.identity}`;
+    const known = this.#genericWriters.get(name);
+    if (known instanceof Error) throw cannotWrite(context, known);
+    if (known !== undefined) return write(known, value, context);
+
+    const { id, subject } = schema.registered;
+    const isSameId = id !== undefined && contextPrefixOf(subject) === this.#contextPrefixOf(context);
+    const register = () => this.#registerRead(schema, context);
+    if (!this.#synchronous.has(nameOf(context)) || !isSameId || this.#options.schemaIn === 'header')
+      return this.#genericWriters
+        .load(name, register)
+        .then((writer) => write(writer as TopicWriter<In>, value, context));
+
+    // A schema has the same ID in all subjects of a context, so the record need not wait for the registration.
+    const writer = {
+      id,
+      payload: schema.writer,
+      prefix: idPrefix(id, undefined),
+      headers: undefined,
+      untilMs: Number.POSITIVE_INFINITY,
+    };
+    this.#genericWriters.set(name, writer);
+    this.#readersOf(context).readers.set(id, schemas.track(schema, context.isKey) as PayloadReader<Out>);
+    register().catch((error) => {
+      if (error instanceof RegistryError && error.retriable) this.#genericWriters.delete(name);
+      else this.#genericWriters.set(name, error);
+    });
+    return write(writer, value, context);
+  }
+
+  async #registerRead({ registered, parsed }: ReadSchema, context: SerdeContext): Promise<TopicWriter<In>> {
+    const { schema, schemaType, references } = registered;
+    const own = await this.#identify(this.#subjectOf(context, parsed.name), { schema, schemaType, references });
+    return this.#writerOf(own, parsed, context);
+  }
+
+  #identify(subject: string, definition: SchemaDefinition): Promise<RegisteredSchema> {
+    const { registry, autoRegister = true, normalize = false } = this.#options;
+    return autoRegister
+      ? registry.register(subject, definition, { normalize })
+      : registry.lookUp(subject, definition, { normalize });
+  }
+
   async prepareTopic(context: SerdeContext, use: 'write' | 'read'): Promise<void> {
+    if (use === 'write' && this.#readSchemas !== undefined) return void this.#synchronous.add(nameOf(context));
     if (use === 'write') return this.#pin(context);
     this.#readBack.add(nameOf(context));
     const { registry } = this.#options;
     const subject = await this.#likelySubject(context);
     if (subject === undefined || subject === contextPrefixOf(subject)) return;
 
-    const versions = await registry.versions(subject).catch((error) => {
+    const versions = await registry.versions(subject, { deleted: true }).catch((error) => {
       if (error instanceof RegistryError && error.code === 'SUBJECT_NOT_FOUND') return [];
       throw error;
     });
@@ -175,8 +236,12 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
     const tag = this.#tagOf(bytes, context, record);
     const read = this.#format.readerWithoutSchema?.(tag.indexes) ?? this.#readersOf(context).readers.get(keyOf(tag));
     if (read !== undefined) return read(bytes, tag.payloadAt);
-    const reason = this.#readersOf(context).unreadable.get(keyOf(tag)) ?? 'it was not loaded';
-    throw new SerializationError(`cannot use schema ${tag.schema}`, reason);
+    const reason = this.#readersOf(context).unreadable.get(keyOf(tag));
+    const error = new SerializationError(`cannot use schema ${tag.schema}`, reason ?? 'it was not loaded');
+    if (reason !== undefined || !this.#readBack.has(nameOf(context))) throw error;
+    // A store can hold IDs that its subject lacks. The value is not at fault, and can be read once this has finished.
+    this.#openReader(context, tag).catch(() => undefined);
+    throw Object.assign(error, { isLoading: true });
   }
 
   #readersOf({ topic, isKey }: SerdeContext): TopicReaders<Out> {
@@ -194,8 +259,11 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
   }
 
   async #openWriter(context: SerdeContext): Promise<TopicWriter<In>> {
+    return this.#writerOf(...(await this.#schemaFor(context)), context);
+  }
+
+  async #writerOf(registered: RegisteredSchema, schema: ParsedSchema, context: SerdeContext): Promise<TopicWriter<In>> {
     const { registry, schemaIn, useLatest = false } = this.#options;
-    const [registered, schema] = await this.#schemaFor(context);
     const payload = await this.#format.writer(schema);
     const untilMs = useLatest ? performance.now() + registry.latestTtlMs : Number.POSITIVE_INFINITY;
     if (schemaIn !== 'header')
@@ -215,7 +283,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
 
   /** Returns the schema to write with, both in its registered form and in its parsed form. */
   async #schemaFor(context: SerdeContext): Promise<[RegisteredSchema, ParsedSchema]> {
-    const { registry, autoRegister = true, useLatest = false, schemaId, normalize = false } = this.#options;
+    const { registry, useLatest = false, schemaId } = this.#options;
     if (schemaId !== undefined)
       return this.#parsed(await registry.schema(schemaId, await this.#likelySubject(context)));
     const own = useLatest && this.#format.name !== undefined ? undefined : await this.#own(context);
@@ -223,10 +291,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
       throw new TypeError('to write records, a serde needs a schema, schemaId or useLatest');
     const subject = this.#subjectOf(context, this.#format.name ?? own?.schema.name);
     if (own === undefined || useLatest) return this.#parsed(await registry.latest(subject));
-    const registered = await (autoRegister
-      ? registry.register(subject, own.definition, { normalize })
-      : registry.lookUp(subject, own.definition, { normalize }));
-    return [registered, own.schema];
+    return [await this.#identify(subject, own.definition), own.schema];
   }
 
   #subjectOf(context: SerdeContext, name: string | undefined): string {
@@ -297,9 +362,22 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
         const written = await (typeof schema === 'number'
           ? registry.schema(schema, subject)
           : registry.schemaByGuid(schema, subject));
-        const compile = async () => this.#format.reader(await registry.parse(written), own?.schema, indexes);
         const contexts = [contextPrefixOf(written.subject), this.#contextPrefixOf(context)];
-        return await this.#compiled.load(JSON.stringify([key, contexts, written.guid ?? written.schema]), compile);
+        const identity = JSON.stringify([key, contexts, written.guid ?? written.schema]);
+        return await this.#compiled.load(`${context.isKey}${identity}`, async () => {
+          const parsed = await registry.parse(written);
+          const reader = await this.#format.reader(parsed, own?.schema, indexes);
+          if (this.#readSchemas === undefined) return reader;
+          const writer = (await this.#format.writer(parsed)) as PayloadWriter<unknown>;
+          const read = {
+            identity: `${contexts[0]}${written.guid ?? key}`,
+            registered: written,
+            parsed,
+            writer,
+            reader,
+          };
+          return this.#readSchemas.track(read, context.isKey) as PayloadReader<Out>;
+        });
       } catch (error) {
         if (!(error instanceof RegistryError) || error.isAboutSchema) unreadable.set(key, error);
         throw error;
@@ -328,13 +406,17 @@ function keyOf({ schema, indexes }: SchemaTag): number | string {
 function write<In>(
   { payload, prefix, headers }: TopicWriter<In>,
   value: In,
-  { topic, isKey }: SerdeContext,
+  context: SerdeContext,
 ): Uint8Array | SerializedWithHeaders {
   let field: Uint8Array;
   try {
     field = payload.write(value, prefix);
   } catch (error) {
-    throw new SerializationError(`cannot write the ${isKey ? 'key' : 'value'} of a record for ${topic}`, error);
+    throw cannotWrite(context, error);
   }
   return headers === undefined ? field : { field, headers };
+}
+
+function cannotWrite({ topic, isKey }: SerdeContext, cause: unknown): SerializationError {
+  return new SerializationError(`cannot write the ${isKey ? 'key' : 'value'} of a record for ${topic}`, cause);
 }

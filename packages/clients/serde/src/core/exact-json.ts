@@ -65,7 +65,10 @@ export function digitsOf(value: unknown): unknown {
 export function stringifyExactly(value: unknown): string {
   const text = JSON.stringify(value, (name, part: unknown) => {
     if (typeof part === 'bigint') return exactInteger(part);
-    const isLost = typeof part === 'number' ? !Number.isFinite(part) : part instanceof Map || part instanceof Set;
+    const isLost =
+      typeof part === 'number'
+        ? !Number.isFinite(part)
+        : part instanceof Map || part instanceof Set || typeof (part as { then?: unknown } | null)?.then === 'function';
     if (isLost)
       throw new TypeError(`${name === '' ? 'the value' : `the property ${name}`} is ${part}, which JSON cannot hold`);
     return part;

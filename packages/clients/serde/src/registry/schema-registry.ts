@@ -206,12 +206,12 @@ export class SchemaRegistry {
   }
 
   /**
-   * Returns the version numbers of a subject.
+   * Returns the version numbers of a subject. With `deleted`, they include the soft-deleted versions.
    *
    * @throws RegistryError SUBJECT_NOT_FOUND.
    */
-  versions(subject: string): Promise<number[]> {
-    return this.#get(`/subjects/${encodeURIComponent(subject)}/versions`);
+  versions(subject: string, { deleted = false } = {}): Promise<number[]> {
+    return this.#get(`/subjects/${encodeURIComponent(subject)}/versions`, { deleted: deleted || undefined });
   }
 
   /**
