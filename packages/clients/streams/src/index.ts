@@ -1,5 +1,5 @@
 export type { Duration } from '@skarab/base';
-export { long, nullable, sessionWindowed, type Windowed, windowed } from './core/formats/serdes.ts';
+export { long, nullable, sessionWindowed, type Windowed } from './core/formats/serdes.ts';
 export type { CallContext } from './core/operators/async-calls.ts';
 export type { TaskRole } from './core/runtime/assignment.ts';
 export type {
@@ -33,7 +33,9 @@ export type {
   ForeignKeyOptions,
   GlobalJoinOptions,
   GraceOptions,
+  Guarded,
   InitializerOptions,
+  Input,
   Joiner,
   KeyValue,
   LookupOptions,
@@ -52,10 +54,13 @@ export type {
   StoreOfTable,
   StoreOptions,
   StreamJoinOptions,
+  StreamOf,
   SuppressOptions,
   Sync,
+  TableOf,
   TableOptions,
   TimeWindows,
+  ToTableOptions,
   WindowedOptions,
   Windows,
 } from './dsl/options.ts';
@@ -70,7 +75,8 @@ export type {
   TimerContext,
 } from './dsl/process-options.ts';
 export type { GroupedStream, GroupedTable, Stream, Table } from './dsl/stream.ts';
-export { topic } from './dsl/topic.ts';
+export { windowed } from './dsl/time-windows.ts';
+export { type StreamsTopic, topic } from './dsl/topic.ts';
 export { type StoreDeclaration, type TableSourceOptions, Topology, type TopologyOptions } from './dsl/topology.ts';
 export {
   type KeyOwner,

@@ -89,3 +89,61 @@ test('responds to queries while the registry is down, and then goes on without s
   await eventually(async () => assert.equal(await total(), 2));
   assert.deepEqual(await broker.messages('errors'), []);
 });
+
+test('Avro without a schema passes repartitions and stores, and each record keeps its schema', async () => {
+  const { other, registry } = registryOf();
+  const plus = (sum: Sum, one: Sum): Sum => ({ ...sum, total: sum.total + one.total });
+  const generic = { key: avro<string>({ registry }), value: avro<Sum>({ registry }) };
+  const app = new Topology();
+  const { store } = app
+    .stream(topic('a', generic))
+    .repartition({ name: 'r' })
+    .groupByKey()
+    .reduce((sum, one) => (one.note === undefined ? plus(sum, one) : one), { name: 'sums' });
+  app
+    .stream(topic('b', generic))
+    .mapValues((sum) => Object.assign(sum, { more: 1 }))
+    .to(topic('out', generic));
+  await using driver = new TestDriver(app);
+  const send = (name: string, schema: string, value: Sum) => {
+    const key = avro<string>({ registry: other, schema: '"string"' });
+    return driver.send(topic(name, { key, value: avro<Sum>({ registry: other, schema }) }), { key: 'k', value });
+  };
+
+  await send('a', FIRST, { total: 1 });
+  await send('a', FIRST, { total: 2 });
+  assert.deepEqual(driver.query(store).get('k'), { total: 3 });
+  await send('a', SECOND, { total: 5, note: 'n' });
+  await driver.restart();
+  await send('a', FIRST, { total: 1 });
+  assert.deepEqual(driver.query(store).get('k'), { total: 6, note: 'n' });
+  await eventually(async () => assert.deepEqual(await other.versions('test-sums-changelog-value'), [1, 2]));
+  await assert.rejects(send('b', FIRST, { total: 1 }), /fits none of the schemas that were read/);
+});
+
+test('reads stored values whose schema their subject no longer lists', async (t) => {
+  const { broker, start } = await sceneOf(t, { a: 1, errors: 1 });
+  const stub = new RegistryStub();
+  const fetch: typeof stub.fetch = async (url, init) =>
+    /\/versions(\?|$)/.test(url) && init.method === 'GET' ? Response.json([]) : stub.fetch(url, init);
+
+  for (const [index, schema] of [FIRST, SECOND].entries()) {
+    const app = new Topology();
+    const value = avro<Sum>({ registry: new SchemaRegistry({ url: 'http://registry', fetch }), schema });
+    const { store } = app
+      .stream(textTopic('a'))
+      .groupByKey()
+      .aggregate({
+        name: 'sums',
+        value,
+        initial: () => ({ total: 0 }),
+        add: (sum) => ({ ...sum, total: sum.total + 1 }),
+      });
+    await broker.produce('a', [{ key: 'k', value: 'x' }]);
+    const { streams } = await start(app, { deadLetters: 'errors' });
+    await eventually(async () => assert.equal((await broker.messages('app-sums-changelog')).length, index + 1));
+    assert.equal((await streams.query(store).get('k'))?.total, index + 1);
+    await streams.close();
+  }
+  assert.deepEqual(await broker.messages('errors'), []);
+});

@@ -167,3 +167,17 @@ test('draws processors, topics and stores for Mermaid', () => {
       'x0 --> n0; n0 --> n1; n1 -.- x1; n1 --> n2; n2 --> n3; n3 --> x2; ',
   );
 });
+
+test("with Java's names, two joins of a stream share a topic, and toTable can name only its store", () => {
+  const app = new Topology({ names: 'java' });
+  const byCustomer = app.stream(orders).selectKey((order) => order.customer);
+  byCustomer.join(app.table(names), () => 1);
+  byCustomer.leftJoin(app.table(sums), () => 1);
+  byCustomer.toTable({ store: 'latest', key: text });
+  const { subtopologies } = app.plan('app');
+  assert.deepEqual(subtopologies[0]!.repartitionSinks, [
+    'app-KSTREAM-KEY-SELECT-0000000001-repartition',
+    'app-KSTREAM-TOTABLE-0000000016-repartition',
+  ]);
+  assert.equal(subtopologies.at(-1)!.stores[0]!.changelog, 'app-latest-changelog');
+});

@@ -1,6 +1,6 @@
 /** Builds the nodes for aggregating a grouped stream, a cogroup, or a grouped table. */
 import { changeSerde } from '../core/formats/change.ts';
-import { long, sessionWindowed, windowed } from '../core/formats/serdes.ts';
+import { long, sessionWindowed, timeWindowed } from '../core/formats/serdes.ts';
 import { type Adder, type AggregateSpec, aggregate, aggregateChanges } from '../core/operators/aggregate.ts';
 import { sessionWindows } from '../core/operators/session-windows.ts';
 import { slidingWindows } from '../core/operators/sliding-windows.ts';
@@ -26,8 +26,10 @@ import {
   requireSerde,
   requireSyncFunction,
 } from './flow.ts';
+import { requireMatchingKeys } from './matching-keys.ts';
 import type { SessionWindows, SlidingWindows, TableOptions, TimeWindows, WindowedOptions, Windows } from './options.ts';
 import { storedTable, TABLE_OPTIONS, type TableFlow, tableStore } from './table-flow.ts';
+import { parseTimeWindows } from './time-windows.ts';
 
 /** A grouped stream or table, which is the input of an aggregation. */
 export interface Grouping {
@@ -111,9 +113,17 @@ interface WindowKind {
   operator(spec: WindowSpec, merge: Adder | undefined): Operator;
 }
 
+/** A window in a time zone is at most this much longer than its size, when the clock is put back. */
+const MAX_CLOCK_CHANGE_MS = 3 * 3_600_000;
+
 function createWindowKind(windows: Partial<TimeWindows & SlidingWindows & SessionWindows>): WindowKind {
   const graceMs = parseDurationMs(windows.grace, 'grace') ?? 0;
-  const own = windows.gap !== undefined ? ['gap'] : windows.sliding !== undefined ? ['sliding'] : ['size', 'advance'];
+  const own =
+    windows.gap !== undefined
+      ? ['gap']
+      : windows.sliding !== undefined
+        ? ['sliding']
+        : ['size', 'advance', 'offset', 'timeZone'];
   checkOptions(windows, 'this kind of windows', [...own, 'grace', 'closeIdleAfter']);
 
   if (windows.gap !== undefined) {
@@ -133,29 +143,40 @@ function createWindowKind(windows: Partial<TimeWindows & SlidingWindows & Sessio
     };
   }
 
-  const isSliding = windows.sliding !== undefined;
-  const sizeMs =
-    parseDurationMs(windows.sliding, 'sliding') ??
-    parseDurationMs(windows.size, 'size', 1) ??
-    throwTopologyError('windows need one of the options size, sliding and gap');
-  const advanceMs = parseDurationMs(windows.advance, 'advance', 1) ?? sizeMs;
-  if (advanceMs > sizeMs)
-    throwTopologyError('advance must not exceed size, or records between two windows would be in none');
+  if (windows.sliding !== undefined) {
+    const sizeMs = parseDurationMs(windows.sliding, 'sliding');
+    return {
+      graceMs,
+      includesEnd: true,
+      leastRetentionMs: graceMs + 2 * sizeMs,
+      layout: (retentionMs) => ({
+        kind: 'window',
+        sizeMs,
+        retentionMs,
+        order: 'key',
+        hasDuplicates: false,
+        isInclusive: true,
+      }),
+      key: (inner) => timeWindowed(inner, (startMs) => startMs + sizeMs),
+      operator: (spec) => slidingWindows(spec, sizeMs),
+    };
+  }
 
+  const { sizeMs, grid } = parseTimeWindows(windows);
   return {
     graceMs,
-    includesEnd: isSliding,
-    leastRetentionMs: graceMs + (isSliding ? 2 * sizeMs : sizeMs),
+    includesEnd: false,
+    leastRetentionMs: graceMs + sizeMs,
     layout: (retentionMs) => ({
       kind: 'window',
       sizeMs,
-      retentionMs,
-      order: isSliding ? 'key' : 'time',
+      endOf: grid.endOf,
+      retentionMs: retentionMs + (windows.timeZone === undefined ? 0 : MAX_CLOCK_CHANGE_MS),
+      order: 'time',
       hasDuplicates: false,
-      isInclusive: isSliding,
     }),
-    key: (inner) => windowed(inner, sizeMs),
-    operator: (spec) => (isSliding ? slidingWindows(spec, sizeMs) : timeWindows(spec, sizeMs, advanceMs)),
+    key: (inner) => timeWindowed(inner, grid.endOf),
+    operator: (spec) => timeWindows(spec, grid),
   };
 }
 
@@ -228,7 +249,10 @@ class Aggregation {
 
 function partitioned(grouping: Grouping, storeName: string): Flow {
   const { flow, name, repartitioned } = grouping;
-  if (!flow.repartitionRequired) return flow;
+  if (!flow.repartitionRequired) {
+    requireMatchingKeys(flow.sources);
+    return flow;
+  }
   if (name === undefined) return repartition(flow, storeName, 'the grouping');
   // Java allocates three node names for each repartition, even when it reuses the topic. Skip them, so later generated
   // names match.

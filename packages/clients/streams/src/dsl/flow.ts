@@ -9,6 +9,7 @@ import type { TaskContext } from '../core/task/task-context.ts';
 import type { Graph } from '../core/topology/graph.ts';
 import type { GraphNode, TopicRef } from '../core/topology/graph-node.ts';
 import type { StoreSpec } from '../core/topology/store-plan.ts';
+import { requireMatchingKeys } from './matching-keys.ts';
 import type { Named, Serdes } from './options.ts';
 
 export type AnySerde = Serde<unknown>;
@@ -96,6 +97,7 @@ export function addSink(graph: Graph, name: string, parents: readonly GraphNode[
     parents,
     stores: [],
     operator: sink(spec),
+    choosesPartition: spec.partition !== undefined,
     sink: spec.route === undefined ? spec.topic : 'routed',
   });
 }
@@ -155,6 +157,7 @@ export function keepNullKeys(node: GraphNode): void {
 /** Records that the sources of these flows must be co-partitioned, and returns those sources. */
 export function copartition(...flows: readonly Flow[]): GraphNode[] {
   const sources = [...new Set(flows.flatMap((flow) => flow.sources))];
+  requireMatchingKeys(sources);
   flows[0]!.graph.copartitioned.push(sources);
   return sources;
 }

@@ -3,16 +3,46 @@
  * '2h' or '7d'.
  */
 import type { Duration } from '@skarab/base';
-import type { Serde, SerdeContext } from '@skarab/client';
+import type { Deserializer, Serde, SerdeContext, Serializer } from '@skarab/client';
 import type { Windowed } from '../core/formats/serdes.ts';
 import type { KeyValueReader, Store, WindowReader } from '../core/state/store-types.ts';
 
 /**
  * The return type of a function that must be synchronous. A promise maps to a string literal type, which the compiler
- * shows as the error message.
+ * shows as the error message. `Promised` is inferred only from a promise, so `Result` may be a type parameter.
  */
-export type Sync<Result> =
-  Result extends PromiseLike<unknown> ? 'This function must be synchronous. Use mapAsync.' : Result;
+export type Sync<Result, Promised = never> = [Promised] extends [never]
+  ? Result | PromiseLike<Promised>
+  : 'This function must be synchronous. Use mapAsync.';
+
+/** An input topic. The type of its values is the one that its serde reads. */
+export interface Input<Key, Value> {
+  /** The name of the topic. */
+  readonly name: string;
+  /** The serde of the keys. */
+  readonly key: Serde<Key>;
+  /** The serde of the values. */
+  readonly value: Deserializer<Value> & Serializer<never>;
+}
+
+/**
+ * A stream whose keys and values are of these types, or of narrower ones. Joins use it, so that keys such as
+ * `'open' | 'paid'` meet keys of the type `string`.
+ */
+export interface StreamOf<Key, Value> {
+  /** Only for the compiler. */
+  readonly types?: { readonly kind: 'stream'; readonly key: Key; readonly value: Value };
+}
+
+/** A table whose keys and values are of these types, or of narrower ones. */
+export interface TableOf<Key, Value> {
+  /** Only for the compiler. */
+  readonly types?: { readonly kind: 'table'; readonly key: Key; readonly value: Value };
+}
+
+/** The value type of a branch of `split`: the type that its predicate guards, or else `Value`. */
+// biome-ignore lint/suspicious/noExplicitAny: the guarded type must be assignable to the parameter
+export type Guarded<Predicate, Value> = Predicate extends (value: any, key: never) => value is infer T ? T : Value;
 
 /** A key with a value. */
 export interface KeyValue<Key, Value> {
@@ -32,8 +62,14 @@ export interface Output<Key, Value> {
   readonly value: { readonly serialize: (value: NonNullable<Value>, context: SerdeContext) => unknown };
 }
 
-/** A serde that can both write and read all values of this type. */
-export type SerdeOf<T> = Serde<T | null> & (unknown extends T ? unknown : Output<T, T>['value']);
+/**
+ * A serde that can both write and read all values of this type. The serde of a primitive type also serves its literal
+ * and branded types, because it reads back what it has written.
+ */
+export type SerdeOf<T> = Serde<
+  T | null | string | number | bigint | boolean | Windowed<string | number | bigint | boolean>
+> &
+  (Output<T, T>['value'] | (unknown extends T ? unknown : never));
 
 /** The option that every operation has. */
 export interface Named {
@@ -107,6 +143,12 @@ export interface TableOptions extends Named, StoreOptions {
   readonly history?: Duration | undefined;
 }
 
+/** The options of `toTable`. */
+export interface ToTableOptions<Key, Value> extends Serdes<Key, Value>, TableOptions {
+  /** The name of the store, if it is not also that of the repartition topic. Default: `name`. */
+  readonly store?: string | undefined;
+}
+
 /**
  * The options of a table that is derived from other tables. With a `name`, the table is materialized in a store and can
  * be queried.
@@ -134,6 +176,13 @@ export interface TimeWindows extends GraceOptions {
   readonly size: Duration;
   /** The interval between the starts of hopping windows. Default: `size`. */
   readonly advance?: Duration | undefined;
+  /** Starts all windows this much later. For example, '6h' lets days begin at 06:00. Default: 0. */
+  readonly offset?: Duration | undefined;
+  /**
+   * The time zone whose clock the windows follow, such as 'Europe/Berlin'. A day then has 23 or 25 hours when daylight
+   * saving time begins or ends. Default: UTC.
+   */
+  readonly timeZone?: string | undefined;
 }
 
 /** Sliding windows: one window for each distinct set of records whose timestamps are within `sliding` of each other. */
@@ -262,8 +311,8 @@ export type StoreOfTable<Key, Value> = Store<
 >;
 
 /** Combines the left and right values of a join into the result value. The third argument is their key. */
-export type Joiner<Left, Right, Key, Result> = (
+export type Joiner<Left, Right, Key, Result, Promised = never> = (
   left: NoInfer<Left>,
   right: NoInfer<Right>,
   key: NoInfer<Key>,
-) => Sync<Result>;
+) => Sync<Result, Promised>;

@@ -11,6 +11,7 @@ import {
 } from '../core/operators/stream-join.ts';
 import { storeValueGetter } from '../core/operators/value-getter.ts';
 import { throwTopologyError } from '../core/streams-error.ts';
+import type { GraphNode } from '../core/topology/graph-node.ts';
 import type { StoreSpec } from '../core/topology/store-plan.ts';
 import {
   append,
@@ -45,9 +46,7 @@ export function joinStreams(kind: JoinKind, first: Flow, second: Flow, joiner: J
       key,
       value: requireSerde(options[option] ?? flow.value, 'the join', option, 'values'),
     });
-    return flow.repartitionRequired
-      ? repartition(typed, name === undefined ? flow.node.name : `${name}-${side}`, 'the join')
-      : typed;
+    return flow.repartitionRequired ? repartitionForJoin(typed, name && `${name}-${side}`) : typed;
   };
 
   const [left, right] = [prepareSide(first, 'left', 'value'), prepareSide(second, 'right', 'otherValue')];
@@ -86,6 +85,19 @@ export function joinStreams(kind: JoinKind, first: Flow, second: Flow, joiner: J
   const node = graph.process(graph.name('KSTREAM-MERGE', name, '-merge'), sides, passThrough);
   if (kind !== 'inner') keepNullKeys(node);
   return { graph, node, key, value: undefined, sources: copartition(left, right), repartitionRequired: false };
+}
+
+const lastRepartitions = new WeakMap<GraphNode, Flow>();
+
+/**
+ * As in Java, a join without a name shares the topic of the stream's previous join, and still uses up three numbers.
+ */
+function repartitionForJoin(flow: Flow, name: string | undefined): Flow {
+  const last = name === undefined ? lastRepartitions.get(flow.node) : undefined;
+  if (last !== undefined) for (let count = 0; count < 3; count++) flow.graph.name('');
+  const repartitioned = last ?? repartition(flow, name ?? flow.node.name, 'the join');
+  lastRepartitions.set(flow.node, repartitioned);
+  return repartitioned;
 }
 
 function joinStores(
@@ -166,7 +178,7 @@ export function joinTable(
     throwTopologyError('without a grace no record waits, so closeIdleAfter would do nothing: remove it');
   if (stream.repartitionRequired || graceMs !== undefined) graph.requireName(options.name, 'this join');
   const typed = withSerdes(stream, { key: options.key ?? stream.key ?? table.key, value: options.value });
-  const flow = stream.repartitionRequired ? repartition(typed, options.name ?? stream.node.name, 'the join') : typed;
+  const flow = stream.repartitionRequired ? repartitionForJoin(typed, options.name) : typed;
   const name = graph.name(isLeft ? 'KSTREAM-LEFTJOIN' : 'KSTREAM-JOIN', options.name);
 
   const buffer = (): StoreSpec => ({

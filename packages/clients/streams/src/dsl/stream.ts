@@ -34,6 +34,8 @@ type Some<T> = NonNullable<T>;
  * number of operations. Unlike in Java, functions receive the value first and the key second.
  */
 export class Stream<K, V> {
+  /** Only for the compiler. It does not exist at run time. */
+  declare readonly types?: { readonly kind: 'stream'; readonly key: K; readonly value: V };
   readonly #flow: Flow;
 
   /** @internal Use `Topology.stream` instead. */
@@ -79,12 +81,12 @@ export class Stream<K, V> {
 
   /**
    * Transforms the value of each record, and keeps its key. Prefer it to `map`, because it does not cause
-   * repartitioning.
+   * repartitioning. The mapper may return null, but undefined is an error.
    *
    * @example
    * orders.mapValues((order) => order.cents / 100);
    */
-  mapValues<R>(mapper: (value: V, key: K) => O.Sync<R>, options?: O.Named): Stream<K, R> {
+  mapValues<R, P = never>(mapper: (value: V, key: K) => O.Sync<R, P>, options?: O.Named): Stream<K, R> {
     return new Stream(
       appendStateless(
         this.#flow,
@@ -146,7 +148,7 @@ export class Stream<K, V> {
    * @example
    * orders.selectKey((order) => order.customerId);
    */
-  selectKey<K2>(selector: (value: V, key: K) => O.Sync<K2>, options?: O.Named): Stream<K2, V> {
+  selectKey<K2, P = never>(selector: (value: V, key: K) => O.Sync<K2, P>, options?: O.Named): Stream<K2, V> {
     return new Stream(
       appendStateless(
         this.#flow,
@@ -183,7 +185,7 @@ export class Stream<K, V> {
    * @example
    * orders.peek((order, key) => console.log(key, order.cents)).to(ordersCopyTopic);
    */
-  peek<R>(action: (value: V, key: K) => O.Sync<R>, options?: O.Named): Stream<K, V> {
+  peek<R, P = never>(action: (value: V, key: K) => O.Sync<R, P>, options?: O.Named): Stream<K, V> {
     return new Stream(
       appendStateless(this.#flow, 'KSTREAM-PEEK', stateless.peek(requireSyncFunction(action)), 'nothing', options),
     );
@@ -196,7 +198,7 @@ export class Stream<K, V> {
    * @example
    * orders.forEach((order, key) => console.log(key, order.cents));
    */
-  forEach<R>(action: (value: V, key: K) => O.Sync<R>, options?: O.Named): void {
+  forEach<R, P = never>(action: (value: V, key: K) => O.Sync<R, P>, options?: O.Named): void {
     appendStateless(this.#flow, 'KSTREAM-FOREACH', stateless.peek(requireSyncFunction(action)), 'nothing', options);
   }
 
@@ -210,10 +212,10 @@ export class Stream<K, V> {
    *   free: (order) => order.cents === 0,
    * });
    */
-  split<Name extends string>(
-    predicates: Record<Name, (value: V, key: K) => boolean>,
+  split<Predicates extends Record<string, (value: V, key: K) => boolean>>(
+    predicates: Predicates,
     options: O.Named = {},
-  ): Record<Name | 'otherwise', Stream<K, V>> {
+  ): { [Name in keyof Predicates]: Stream<K, O.Guarded<Predicates[Name], V>> } & { otherwise: Stream<K, V> } {
     return splitFlow(this.#flow, predicates, options, (flow) => new Stream<K, V>(flow)) as never;
   }
 
@@ -224,8 +226,8 @@ export class Stream<K, V> {
    * @example
    * const activity = orders.merge(payments);
    */
-  merge<V2>(other: Stream<K, V2>, options: O.Named = {}): Stream<K, V | V2> {
-    return new Stream(mergeFlows(this.#flow, other.#flow, options));
+  merge<J, V2>(this: O.StreamOf<J, V>, other: O.StreamOf<J, V2>, options: O.Named = {}): Stream<J, V | V2> {
+    return new Stream(mergeFlows((this as Stream<J, V>).#flow, (other as Stream<J, V2>).#flow, options));
   }
 
   /**
@@ -298,8 +300,8 @@ export class Stream<K, V> {
    * @example
    * orders.groupBy((order) => order.customerId, { key: text }).count({ name: 'orders-per-customer' });
    */
-  groupBy<K2>(
-    selector: (value: V, key: K) => O.Sync<K2>,
+  groupBy<K2, P = never>(
+    selector: (value: V, key: K) => O.Sync<K2, P>,
     options: O.Serdes<NoInfer<K2>, V> & { readonly key: object },
   ): GroupedStream<Some<K2>, V> {
     return new GroupedStream(groupFlow(this.#flow, requireSyncFunction<Mapper>(selector), options as never), undefined);
@@ -315,9 +317,10 @@ export class Stream<K, V> {
    *   .selectKey((order) => order.customerId)
    *   .join(customers, (order, customer) => ({ ...order, country: customer.country }), { name: 'with-customer' });
    */
-  join<W, R>(
-    table: Table<Some<K>, W>,
-    joiner: Joiner<Some<V>, W, Some<K>, R>,
+  join<J, W, R, P = never>(
+    this: O.StreamOf<J, V>,
+    table: O.TableOf<J, W>,
+    joiner: Joiner<Some<V>, W, Some<K>, R, P>,
     options?: O.LookupOptions<K, V>,
   ): Stream<Some<K>, R>;
   /**
@@ -329,9 +332,9 @@ export class Stream<K, V> {
    *   foreignKey: (order) => order.productId,
    * });
    */
-  join<FK, W, R>(
+  join<FK, W, R, P = never>(
     table: GlobalTable<FK, W>,
-    joiner: Joiner<Some<V>, W, K, R>,
+    joiner: Joiner<Some<V>, W, K, R, P>,
     options: O.GlobalJoinOptions<K, Some<V>, NoInfer<FK>>,
   ): Stream<K, R>;
   /**
@@ -341,9 +344,10 @@ export class Stream<K, V> {
    * @example
    * orders.join(payments, (order, payment) => order.cents - payment.cents, { name: 'paid-orders', within: '10m' });
    */
-  join<K2 extends K | null, W, R>(
-    other: Stream<K2, W>,
-    joiner: Joiner<Some<V>, Some<W>, Some<K>, R>,
+  join<J, W, R, P = never>(
+    this: O.StreamOf<J, V>,
+    other: O.StreamOf<J, W>,
+    joiner: Joiner<Some<V>, Some<W>, Some<K>, R, P>,
     options: O.StreamJoinOptions<K, V, NoInfer<W>>,
   ): Stream<Some<K>, R>;
   join(other: unknown, joiner: unknown, options?: object): unknown {
@@ -359,9 +363,10 @@ export class Stream<K, V> {
    *   .selectKey((order) => order.customerId)
    *   .leftJoin(customers, (order, customer) => ({ ...order, country: customer?.country }), { name: 'with-customer' });
    */
-  leftJoin<W, R>(
-    table: Table<Some<K>, W>,
-    joiner: Joiner<Some<V>, W | null, K, R>,
+  leftJoin<J, W, R, P = never>(
+    this: O.StreamOf<J, V>,
+    table: O.TableOf<J, W>,
+    joiner: Joiner<Some<V>, W | null, K, R, P>,
     options?: O.LookupOptions<K, V>,
   ): Stream<K, R>;
   /**
@@ -373,9 +378,9 @@ export class Stream<K, V> {
    *   foreignKey: (order) => order.productId,
    * });
    */
-  leftJoin<FK, W, R>(
+  leftJoin<FK, W, R, P = never>(
     table: GlobalTable<FK, W>,
-    joiner: Joiner<Some<V>, W | null, K, R>,
+    joiner: Joiner<Some<V>, W | null, K, R, P>,
     options: O.GlobalJoinOptions<K, Some<V>, NoInfer<FK>>,
   ): Stream<K, R>;
   /**
@@ -389,9 +394,10 @@ export class Stream<K, V> {
    *   grace: '1m',
    * });
    */
-  leftJoin<K2 extends K | null, W, R>(
-    other: Stream<K2, W>,
-    joiner: Joiner<Some<V>, W | null, K, R>,
+  leftJoin<J, W, R, P = never>(
+    this: O.StreamOf<J, V>,
+    other: O.StreamOf<J, W>,
+    joiner: Joiner<Some<V>, W | null, K, R, P>,
     options: O.StreamJoinOptions<K, V, NoInfer<W>>,
   ): Stream<K, R>;
   leftJoin(other: unknown, joiner: unknown, options?: object): unknown {
@@ -405,12 +411,13 @@ export class Stream<K, V> {
    * @example
    * orders.outerJoin(payments, (order, payment) => ({ order, payment }), { name: 'reconciliation', within: '1h' });
    */
-  outerJoin<K2 extends K | null, W, R>(
-    other: Stream<K2, W>,
-    joiner: Joiner<V | null, W | null, K | K2, R>,
+  outerJoin<J, W, R, P = never>(
+    this: O.StreamOf<J, V>,
+    other: O.StreamOf<J, W>,
+    joiner: Joiner<V | null, W | null, J, R, P>,
     options: O.StreamJoinOptions<K, V, NoInfer<W>>,
-  ): Stream<K | K2, R> {
-    return this.#join('outer', other, joiner, options) as never;
+  ): Stream<J, R> {
+    return (this as Stream<J, V>).#join('outer', other, joiner, options) as never;
   }
 
   /**
@@ -420,7 +427,7 @@ export class Stream<K, V> {
    * @example
    * const latestOrders = orders.toTable({ name: 'latest-orders' });
    */
-  toTable(options: O.Serdes<K, V> & O.TableOptions = {}): Table<Some<K>, Some<V>> {
+  toTable(options: O.ToTableOptions<K, V> = {}): Table<Some<K>, Some<V>> {
     return new Table(toTable(this.#flow, options as never));
   }
 
@@ -456,6 +463,8 @@ export class Stream<K, V> {
  * downstream; mappers and predicates are not called for it.
  */
 export class Table<K, V> {
+  /** Only for the compiler. It does not exist at run time. */
+  declare readonly types?: { readonly kind: 'table'; readonly key: K; readonly value: V };
   /** @internal */
   readonly flow: TableFlow;
 
@@ -516,7 +525,10 @@ export class Table<K, V> {
    * @example
    * customers.mapValues((customer) => customer.country, { name: 'countries', value: text });
    */
-  mapValues<R>(mapper: (value: V, key: K) => O.Sync<R>, options: O.ResultOptions<NoInfer<R>> = {}): Table<K, Some<R>> {
+  mapValues<R, P = never>(
+    mapper: (value: V, key: K) => O.Sync<R, P>,
+    options: O.ResultOptions<NoInfer<R>> = {},
+  ): Table<K, Some<R>> {
     return new Table(mapTable(this.flow, requireSyncFunction(mapper), options as never));
   }
 
@@ -536,9 +548,9 @@ export class Table<K, V> {
    *   { name: 'labels', value: text },
    * );
    */
-  transformValues<S extends Stores, R>(
+  transformValues<S extends Stores, R, P = never>(
     stores: S,
-    transform: (value: V | null, context: ProcessContext<K> & OpenStores<S>) => O.Sync<R>,
+    transform: (value: V | null, context: ProcessContext<K> & OpenStores<S>) => O.Sync<R, P>,
     options: O.ResultOptions<NoInfer<R>>,
   ): Table<K, Some<R>> {
     return new Table(transformTable(this.flow, stores, transform, options as never));
@@ -571,9 +583,9 @@ export class Table<K, V> {
    *   foreignKey: (order) => order.customerId,
    * });
    */
-  join<FK, W, R>(
+  join<FK, W, R, P = never>(
     other: Table<FK, W>,
-    joiner: Joiner<V, W, K, R>,
+    joiner: Joiner<V, W, K, R, P>,
     options: O.ForeignKeyOptions<K, V, NoInfer<FK>, NoInfer<R>>,
   ): Table<K, Some<R>>;
   /**
@@ -583,7 +595,12 @@ export class Table<K, V> {
    * @example
    * customers.join(balances, (customer, balance) => ({ ...customer, balance }));
    */
-  join<W, R>(other: Table<K, W>, joiner: Joiner<V, W, K, R>, options?: O.ResultOptions<NoInfer<R>>): Table<K, Some<R>>;
+  join<J, W, R, P = never>(
+    this: O.TableOf<J, V>,
+    other: O.TableOf<J, W>,
+    joiner: Joiner<V, W, K, R, P>,
+    options?: O.ResultOptions<NoInfer<R>>,
+  ): Table<K, Some<R>>;
   join(other: unknown, joiner: unknown, options?: object): unknown {
     return this.#join('inner', other, joiner, options);
   }
@@ -598,9 +615,9 @@ export class Table<K, V> {
    *   foreignKey: (order) => order.customerId,
    * });
    */
-  leftJoin<FK, W, R>(
+  leftJoin<FK, W, R, P = never>(
     other: Table<FK, W>,
-    joiner: Joiner<V, W | null, K, R>,
+    joiner: Joiner<V, W | null, K, R, P>,
     options: O.ForeignKeyOptions<K, V, NoInfer<FK>, NoInfer<R>>,
   ): Table<K, Some<R>>;
   /**
@@ -610,9 +627,10 @@ export class Table<K, V> {
    * @example
    * customers.leftJoin(balances, (customer, balance) => ({ ...customer, balance: balance ?? 0 }));
    */
-  leftJoin<W, R>(
-    other: Table<K, W>,
-    joiner: Joiner<V, W | null, K, R>,
+  leftJoin<J, W, R, P = never>(
+    this: O.TableOf<J, V>,
+    other: O.TableOf<J, W>,
+    joiner: Joiner<V, W | null, K, R, P>,
     options?: O.ResultOptions<NoInfer<R>>,
   ): Table<K, Some<R>>;
   leftJoin(other: unknown, joiner: unknown, options?: object): unknown {
@@ -626,12 +644,13 @@ export class Table<K, V> {
    * @example
    * customers.outerJoin(balances, (customer, balance) => ({ name: customer?.name, balance: balance ?? 0 }));
    */
-  outerJoin<W, R>(
-    other: Table<K, W>,
-    joiner: Joiner<V | null, W | null, K, R>,
+  outerJoin<J, W, R, P = never>(
+    this: O.TableOf<J, V>,
+    other: O.TableOf<J, W>,
+    joiner: Joiner<V | null, W | null, J, R, P>,
     options?: O.ResultOptions<NoInfer<R>>,
-  ): Table<K, Some<R>> {
-    return this.#join('outer', other, joiner, options) as never;
+  ): Table<J, Some<R>> {
+    return (this as Table<J, V>).#join('outer', other, joiner, options) as never;
   }
 
   /**

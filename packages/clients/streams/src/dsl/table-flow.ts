@@ -10,7 +10,6 @@ import { throwTopologyError } from '../core/streams-error.ts';
 import type { GraphNode } from '../core/topology/graph-node.ts';
 import type { StoreLayout, StoreSpec } from '../core/topology/store-plan.ts';
 import {
-  type AnySerdes,
   append,
   checkOptions,
   type Flow,
@@ -20,7 +19,8 @@ import {
   requireSerde,
   withSerdes,
 } from './flow.ts';
-import type { ResultOptions, SuppressOptions, TableOptions } from './options.ts';
+import { requireMatchingKeys } from './matching-keys.ts';
+import type { ResultOptions, SuppressOptions, TableOptions, ToTableOptions } from './options.ts';
 
 export interface TableFlow extends Flow {
   readonly isVersioned: boolean;
@@ -121,14 +121,16 @@ function addStore(node: GraphNode, store: StoreSpec): StoreSpec {
   return store;
 }
 
-export function toTable(stream: Flow, options: AnySerdes & TableOptions): TableFlow {
-  checkOptions(options, 'toTable', ['key', 'value', ...TABLE_OPTIONS]);
+export function toTable(stream: Flow, options: ToTableOptions<unknown, unknown>): TableFlow {
+  checkOptions(options, 'toTable', ['key', 'value', 'store', ...TABLE_OPTIONS]);
   const { graph } = stream;
-  const name = graph.name('KSTREAM-TOTABLE', options.name);
-  const storeName = graph.storeName('KSTREAM-TOTABLE', options.name, 'toTable');
+  const name = graph.name('KSTREAM-TOTABLE', options.name ?? (graph.generatesNames ? undefined : options.store));
+  const storeName = graph.storeName('KSTREAM-TOTABLE', options.store ?? options.name, 'toTable');
   const typed = withSerdes(stream, options);
   const flow = typed.repartitionRequired ? repartition(typed, name, 'toTable') : typed;
-  return sourceTable(flow, name, () => tableStore(storeName, flow, options, 'toTable'), wantsStore(options));
+  requireMatchingKeys(flow.sources);
+  const isEager = options.store !== undefined || wantsStore(options);
+  return sourceTable(flow, name, () => tableStore(storeName, flow, options, 'toTable'), isEager);
 }
 
 export function getStoreHandle(table: TableFlow): { name: string } {

@@ -38,7 +38,7 @@ export interface TableSourceOptions<Key, Value> extends O.SourceOptions<Key, Val
 /** The serdes and the changelog of a store. */
 export type StoreDeclaration<Key, Value> = Omit<Topic<Key, Value>, 'name'> & O.StoreOptions;
 
-type AnyTopic = Topic<unknown, unknown>;
+type AnyTopic = O.Input<unknown, unknown>;
 type Some<T> = NonNullable<T>;
 
 /**
@@ -74,7 +74,7 @@ export class Topology {
    *   timestamp: (order) => order.placedAtMs,
    * });
    */
-  stream<K, V>(topics: Topic<K, V> | readonly Topic<K, V>[], options: O.SourceOptions<K, V> = {}): Stream<K, V> {
+  stream<K, V>(topics: O.Input<K, V> | readonly O.Input<K, V>[], options: O.SourceOptions<K, V> = {}): Stream<K, V> {
     checkOptions(options, 'stream', ['timestamp']);
     return new Stream(
       this.#source(
@@ -93,7 +93,7 @@ export class Topology {
    * @example
    * const customers = app.table(topic('customers', { key: text, value: json<Customer>() }));
    */
-  table<K, V>(topic: Topic<K, V>, options: TableSourceOptions<Some<K>, Some<V>> = {}): Table<Some<K>, Some<V>> {
+  table<K, V>(topic: O.Input<K, V>, options: TableSourceOptions<Some<K>, Some<V>> = {}): Table<Some<K>, Some<V>> {
     checkOptions(options, 'table', ['timestamp', ...TABLE_OPTIONS]);
     const { changelog, timestamp, ttl } = options;
     const isOwnChangelog = changelog === 'source';
@@ -118,7 +118,7 @@ export class Topology {
    * @example
    * const products = app.globalTable(topic('products', { key: text, value: json<Product>() }));
    */
-  globalTable<K, V>(topic: Topic<K, V>, options: O.Named = {}): GlobalTable<Some<K>, Some<V>> {
+  globalTable<K, V>(topic: O.Input<K, V>, options: O.Named = {}): GlobalTable<Some<K>, Some<V>> {
     checkOptions(options, 'globalTable', []);
     const graph = this.#graph;
     const name = this.#resolveStoreName(topic, options.name);

@@ -1,6 +1,6 @@
 /** The serdes that Streams provides in addition to the client's. */
 import { Buffer } from 'node:buffer';
-import { CorruptDataError, type Duration, durationMs, readInt64, writeInt64 } from '@skarab/base';
+import { CorruptDataError, readInt64, writeInt64 } from '@skarab/base';
 import type { Serde, SerdeContext, Serializer } from '@skarab/client';
 import { bytesOf, type Field, FieldReader, FieldWriter } from './fields.ts';
 
@@ -22,6 +22,13 @@ export interface SerdeTraits {
   readonly acceptsNull?: boolean;
   /** The number of bytes that the window adds after the inner key: 8 for time windows, 16 for session windows. */
   readonly windowSize?: number;
+  /** The serde that `nullable` or a windowed serde wraps. */
+  readonly inner?: Serde<unknown>;
+}
+
+export function unwrapSerde(serde: Serde<unknown>): Serde<unknown> {
+  const { inner } = serde as SerdeTraits;
+  return inner === undefined ? serde : unwrapSerde(inner);
 }
 
 /**
@@ -47,7 +54,7 @@ export const long: Serde<number> = {
  * stream passes any record with a null key or value to the error handler.
  */
 export function nullable<T>(serde: Serde<T>): Serde<T | null> {
-  const traits: SerdeTraits = { acceptsNull: true, windowSize: (serde as SerdeTraits).windowSize ?? 0 };
+  const traits: SerdeTraits = { acceptsNull: true, windowSize: (serde as SerdeTraits).windowSize ?? 0, inner: serde };
   return Object.assign(
     wrapSerde<T | null>(serde, (bytes) => [bytes], {
       serialize: (value, context) => serde.serialize(value as T, context),
@@ -57,12 +64,9 @@ export function nullable<T>(serde: Serde<T>): Serde<T | null> {
   );
 }
 
-/**
- * A serde for the keys of tumbling, hopping or sliding windows, compatible with Java's `TimeWindowedSerde`. Only the
- * window start is serialized, so the serde needs `size` to compute the end.
- */
-export function windowed<Key>(key: Serde<Key>, size: Duration): Serde<Windowed<Key>> {
-  return windowedSerde(key, durationMs(size));
+/** A serde for the keys of time windows. Only the start is serialized, and `endOf` computes the end from it. */
+export function timeWindowed<Key>(key: Serde<Key>, endOf: (startMs: number) => number): Serde<Windowed<Key>> {
+  return windowedSerde(key, endOf);
 }
 
 /** A serde for the keys of session windows, compatible with Java's `SessionWindowedSerde`. */
@@ -70,24 +74,24 @@ export function sessionWindowed<Key>(key: Serde<Key>): Serde<Windowed<Key>> {
   return windowedSerde(key, undefined);
 }
 
-function windowedSerde<Key>(inner: Serde<Key>, sizeMs: number | undefined): Serde<Windowed<Key>> {
-  const windowSize = sizeMs === undefined ? 16 : 8;
+function windowedSerde<Key>(inner: Serde<Key>, endOf: ((startMs: number) => number) | undefined): Serde<Windowed<Key>> {
+  const windowSize = endOf === undefined ? 16 : 8;
   const serde = wrapSerde<Windowed<Key>>(inner, (bytes) => [bytes.subarray(0, -windowSize)], {
     serialize({ key, start, end }, context) {
       const writer = new FieldWriter().raw(bytesOf(serializeNow(inner, key, context)));
-      if (sizeMs === undefined) writer.integer(end, 8);
+      if (endOf === undefined) writer.integer(end, 8);
       return writer.integer(start, 8).finish();
     },
     deserialize(bytes, context, record) {
       const reader = new FieldReader(bytes);
       const key = inner.deserialize(reader.raw(bytes.length - windowSize), context, record);
       const time = reader.integer(8);
-      return sizeMs === undefined
+      return endOf === undefined
         ? { key, start: reader.integer(8), end: time }
-        : { key, start: time, end: time + sizeMs };
+        : { key, start: time, end: endOf(time) };
     },
   });
-  return Object.assign(serde, { windowSize } satisfies SerdeTraits);
+  return Object.assign(serde, { windowSize, inner } satisfies SerdeTraits);
 }
 
 /**

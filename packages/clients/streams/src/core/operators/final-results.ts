@@ -13,6 +13,21 @@ import type { CommittedTime, EventTime } from '../task/event-time.ts';
 import type { ProcessorNode } from '../task/processor-node.ts';
 import { createRecord, NO_HEADERS, type StreamRecord, storedContext } from '../task/stream-record.ts';
 
+/**
+ * Says when windows close. The *close time* is the stream time minus the grace period. A *window time* is a window's
+ * timestamp in the store: the start of a time window, or the end of a session.
+ */
+export interface Closing {
+  /** Returns the close time at which a window closes. */
+  closeOf(windowMs: number): number;
+  /** Returns the window time up to which all windows have closed. */
+  lastClosed(closeMs: number): number;
+}
+
+export function closingAfter(lagMs: number): Closing {
+  return { closeOf: (windowMs) => windowMs + lagMs, lastClosed: (closeMs) => closeMs - lagMs };
+}
+
 export class FinalResults {
   /** The stream time up to which all results are emitted. The store keeps the windows that were open then. */
   limitMs: number;
@@ -20,7 +35,7 @@ export class FinalResults {
   readonly #store: WindowStore;
   readonly #time: EventTime;
   readonly #graceMs: number;
-  readonly #lagMs: number;
+  readonly #closing: Closing;
   readonly #due: DueEntries;
   /** Java commits the close time under the same name. */
   readonly #closeTime: CommittedTime;
@@ -31,14 +46,14 @@ export class FinalResults {
   #toSkip: number;
   #headers = NO_HEADERS;
 
-  constructor(node: ProcessorNode, store: WindowStore, time: EventTime, graceMs: number, lagMs: number) {
+  constructor(node: ProcessorNode, store: WindowStore, time: EventTime, graceMs: number, closing: Closing) {
     const { task } = node;
     const { name } = store.plan;
     this.#node = node;
     this.#store = store;
     this.#time = time;
     this.#graceMs = graceMs;
-    this.#lagMs = lagMs;
+    this.#closing = closing;
     this.#closeTime = task.time(name);
     this.#partTime = task.time(`${name}#part`);
     this.#partCount = task.time(`${name}#emitted`);
@@ -61,7 +76,7 @@ export class FinalResults {
 
   /** The earliest window time whose results are not all emitted. */
   get #openFromMs(): number {
-    return Math.max(this.#closeTime.ms - this.#lagMs + 1, 0);
+    return Math.max(this.#closing.lastClosed(this.#closeTime.ms) + 1, 0);
   }
 
   #findOldestOpen(): number {
@@ -72,7 +87,7 @@ export class FinalResults {
   readonly #emitPage = (): boolean => {
     const due = this.#due;
     const closeMs = this.#time.ms - this.#graceMs;
-    const upToMs = closeMs - this.#lagMs;
+    const upToMs = this.#closing.lastClosed(closeMs);
     if (due.mayHaveDue(upToMs)) for (const entry of due.take(upToMs)) this.#pass(entry);
     if (due.mayHaveDue(upToMs)) return true;
 
@@ -85,8 +100,10 @@ export class FinalResults {
 
   #pass(entry: ByteEntry): void {
     const windowMs = timeAt(entry[0], 1);
+    // Where a clock jumps ahead, several windows end together, so the close time does not show which are done.
+    if (windowMs < this.#partTime.ms) return;
     if (windowMs !== this.#partTime.ms) {
-      this.#closeTime.ms = Math.max(this.#closeTime.ms, windowMs - 1 + this.#lagMs);
+      this.#closeTime.ms = Math.max(this.#closeTime.ms, this.#closing.closeOf(windowMs) - 1);
       this.#partTime.ms = windowMs;
       this.#partCount.ms = this.#toSkip = 0;
     }

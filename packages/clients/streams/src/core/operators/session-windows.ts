@@ -3,6 +3,7 @@ import type { ByteEntry } from '../state/byte-store.ts';
 import type { Operator } from '../task/processor-node.ts';
 import { createRecord, NO_HEADERS } from '../task/stream-record.ts';
 import { type Adder, requireAggregate } from './aggregate.ts';
+import { closingAfter } from './final-results.ts';
 import { WindowResults, type WindowSpec } from './window-results.ts';
 
 /**
@@ -13,7 +14,7 @@ export function sessionWindows(spec: WindowSpec, gapMs: number, merge: Adder): O
   const { initial, add } = spec;
 
   return (node) => {
-    const results = new WindowResults(node, spec, 1);
+    const results = new WindowResults(node, spec, closingAfter(1));
     const { writer, store } = results;
 
     return (record) => {

@@ -10,11 +10,12 @@ import type { ByteKey } from '../state/byte-store.ts';
 import type { Operator } from '../task/processor-node.ts';
 import { createRecord, type StreamRecord } from '../task/stream-record.ts';
 import { requireAggregate } from './aggregate.ts';
+import { closingAfter } from './final-results.ts';
 import { WindowResults, type WindowSpec } from './window-results.ts';
 
 export function slidingWindows(spec: WindowSpec, spanMs: number): Operator {
   return (node) => {
-    const results = new WindowResults(node, spec, spanMs + 1);
+    const results = new WindowResults(node, spec, closingAfter(spanMs + 1));
     return (record) => {
       if (node.dropIfNull(record, true)) return;
       const { timestamp } = record;

@@ -30,8 +30,13 @@ export function peek(action: Mapper): Operator {
 
 export function mapValues(mapper: Mapper): Operator {
   return ({ forward }) =>
-    ({ key, value, timestamp, headers }) =>
-      forward(createRecord(key, mapper(value, key) ?? null, timestamp, headers));
+    ({ key, value, timestamp, headers }) => {
+      const result = mapper(value, key);
+      // A forgotten `return` would otherwise write tombstones, which delete keys.
+      if (result === undefined)
+        throw new TypeError('the function returned undefined; for a record without a value, return null');
+      forward(createRecord(key, result, timestamp, headers));
+    };
 }
 
 export function selectKey(selector: Mapper): Operator {

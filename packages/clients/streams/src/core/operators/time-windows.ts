@@ -1,15 +1,17 @@
 import { timestampOf } from '../formats/fields.ts';
+import type { WindowGrid } from '../formats/window-grid.ts';
 import type { Operator } from '../task/processor-node.ts';
 import { createRecord } from '../task/stream-record.ts';
 import { requireAggregate } from './aggregate.ts';
 import { WindowResults, type WindowSpec } from './window-results.ts';
 
-/** Aggregates by tumbling or hopping windows. Windows start at multiples of `advanceMs` since the epoch. */
-export function timeWindows(spec: WindowSpec, sizeMs: number, advanceMs: number): Operator {
+/** Aggregates by tumbling or hopping windows. */
+export function timeWindows(spec: WindowSpec, grid: WindowGrid): Operator {
   const { initial, add } = spec;
+  const closing = { closeOf: grid.endOf, lastClosed: (closeMs: number) => grid.firstStart(closeMs) - 1 };
 
   return (node) => {
-    const results = new WindowResults(node, spec, sizeMs);
+    const results = new WindowResults(node, spec, closing);
     const { writer, store } = results;
 
     return (record) => {
@@ -17,10 +19,9 @@ export function timeWindows(spec: WindowSpec, sizeMs: number, advanceMs: number)
       const { key, timestamp, headers } = record;
       const closeMs = results.observe(timestamp);
       const keyBytes = store.key.encodeKey(key);
-      const first = Math.floor(Math.max(0, timestamp - sizeMs + advanceMs) / advanceMs) * advanceMs;
 
-      for (let start = first; start <= timestamp; start += advanceMs) {
-        const end = start + sizeMs;
+      for (let start = grid.firstStart(timestamp); start <= timestamp; start = grid.nextStart(start)) {
+        const end = grid.endOf(start);
         if (end <= closeMs) {
           results.dropLate(record, start, end);
           continue;

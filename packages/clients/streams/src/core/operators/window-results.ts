@@ -3,7 +3,7 @@ import type { EventTime } from '../task/event-time.ts';
 import type { ProcessorNode } from '../task/processor-node.ts';
 import { NO_HEADERS, type StreamRecord } from '../task/stream-record.ts';
 import type { AggregateSpec } from './aggregate.ts';
-import { FinalResults } from './final-results.ts';
+import { type Closing, FinalResults } from './final-results.ts';
 import { TableWriter } from './table-writer.ts';
 
 export interface WindowSpec extends AggregateSpec {
@@ -29,11 +29,7 @@ export class WindowResults {
   readonly #time: EventTime;
   readonly #final: FinalResults | undefined;
 
-  /**
-   * `lagMs` says when a window closes: once `stream time - grace` is at least `lagMs` past the window's timestamp in
-   * the store. That timestamp is the start for a time window, and the end for a session.
-   */
-  constructor(node: ProcessorNode, spec: WindowSpec, lagMs: number) {
+  constructor(node: ProcessorNode, spec: WindowSpec, closing: Closing) {
     this.writer = TableWriter.of<WindowStore>(node, spec.store, spec.forwarding, !spec.isFinal);
     this.store = this.writer.store;
     this.#node = node;
@@ -45,7 +41,7 @@ export class WindowResults {
     time.idleMs = spec.idleMs;
     time.onAdvanced = () => this.finish(NO_HEADERS);
     this.store.users.push(time);
-    if (spec.isFinal) this.#final = new FinalResults(node, this.store, time, spec.graceMs, lagMs);
+    if (spec.isFinal) this.#final = new FinalResults(node, this.store, time, spec.graceMs, closing);
   }
 
   /**

@@ -94,7 +94,7 @@ export class WindowStore extends StateStore implements TableStore {
   windowOf<Key>(id: ByteKey, key: Key): Windowed<Key> {
     const time = this.timeOf(id);
     if (this.#window === undefined) return { key, start: timeAt(id, id.length - 8), end: time };
-    return { key, start: time, end: time + this.#window.sizeMs };
+    return { key, start: time, end: this.#window.endOf?.(time) ?? time + this.#window.sizeMs };
   }
 
   timeOf(id: ByteKey): number {

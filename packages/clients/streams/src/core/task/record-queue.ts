@@ -1,6 +1,7 @@
 import type { HeaderSource, Serde, SerdeContext } from '@skarab/client';
 import type { SerdeTraits } from '../formats/serdes.ts';
 import type { Source } from '../topology/graph-node.ts';
+import { createInputKeyCheck, type KeyCheck } from './input-key-check.ts';
 import type { ProcessorNode } from './processor-node.ts';
 import { createRecord, NO_HEADERS, type RecordContext, type StreamRecord } from './stream-record.ts';
 import type { TaskContext } from './task-context.ts';
@@ -25,6 +26,7 @@ export class RecordQueue implements HeaderSource {
   readonly #node: ProcessorNode;
   readonly #keyContext: SerdeContext;
   readonly #valueContext: SerdeContext;
+  readonly #checkKey: KeyCheck | undefined;
   readonly #batches: (readonly InputRecord[])[] = [];
   #index = 0;
   #head: StreamRecord | undefined;
@@ -53,6 +55,7 @@ export class RecordQueue implements HeaderSource {
     this.#node = node;
     this.#keyContext = { topic, isKey: true };
     this.#valueContext = { topic, isKey: false };
+    this.#checkKey = createInputKeyCheck(node.task, topic, source);
   }
 
   /** The offset of the first record that is not processed. */
@@ -137,6 +140,7 @@ export class RecordQueue implements HeaderSource {
   #decode(inputRecord: InputRecord): StreamRecord | undefined {
     const { source } = this;
     const key = this.#field(source.key, inputRecord.keyBytes, this.#keyContext);
+    if (key !== null) this.#checkKey?.(key, inputRecord.keyBytes!);
     const value = this.#field(source.value, inputRecord.valueBytes, this.#valueContext);
     const timestamp = this.#timestampOf(inputRecord, key, value);
     const { task, name } = this.#node;

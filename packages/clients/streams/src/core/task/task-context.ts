@@ -8,6 +8,7 @@ import { messageOf, StreamsError } from '../streams-error.ts';
 import type { StorePlan, StoreSpec } from '../topology/store-plan.ts';
 import { type CommittedTime, EventTime } from './event-time.ts';
 import { buildDlqRecords, checkDecision, describeFailure, describeInput, handlerOf, toBytes } from './failures.ts';
+import { checkStoredKeys } from './key-checks.ts';
 import type { StageBuffer } from './stage-buffer.ts';
 import { NO_HEADERS, type RecordContext, type StreamRecord, TIMER_CONTEXT } from './stream-record.ts';
 import type { DropReason, OutgoingRecord, RecordFailure, TaskEvent, TaskPorts, TaskSettings } from './task-ports.ts';
@@ -131,6 +132,8 @@ export class TaskContext {
       const checkSize = changelog && ((size: number) => this.limits.checkSize(plan.changelog!, size));
       const store = openStore(plan, this.guard(bytes, checkSize), changelog);
       if (checkSize !== undefined) store.checkSize = checkSize;
+      const mismatch = checkStoredKeys(store);
+      if (mismatch !== undefined) this.failFatally(mismatch);
       return store;
     }) as S;
   }
@@ -269,6 +272,10 @@ export class TaskContext {
     failed: Pick<StreamRecord, 'timestamp' | 'headers'> & Partial<StreamRecord>,
   ): void {
     if (this.fatal !== undefined) throw this.fatal.error;
+    if ((error as { isLoading?: unknown } | undefined)?.isLoading === true) {
+      const message = `${processorNodeId} must wait for a schema: ${messageOf(error)}`;
+      this.failFatally(new StreamsError('SERDE_NOT_READY', message, { cause: error, retriable: true }));
+    }
     const { topic, offset, record } = this.recordContext;
     const { timestamp, headers } = failed;
     const [key, value] = record ? [record.keyBytes, record.valueBytes] : [toBytes(failed.key), toBytes(failed.value)];

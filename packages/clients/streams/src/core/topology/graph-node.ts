@@ -28,6 +28,8 @@ export interface Source {
   readonly role: 'stream' | 'table' | 'global' | 'internal';
   /** For a repartition topic, the sink node that writes it. */
   readonly writer?: GraphNode;
+  /** For an input topic, a repartition topic whose keys must have the same bytes. */
+  partitionedLike?: Source;
 }
 
 export interface GraphNode {
@@ -44,6 +46,8 @@ export interface GraphNode {
    * Whether a downstream left or outer join accepts records with a null key, so that repartitioning must not drop them.
    */
   keepsNullKeys?: boolean;
+  /** Whether a sink node chooses the partition of each record, instead of hashing its key. */
+  readonly choosesPartition?: boolean;
   /** Whether this is a `mapAsync` node. */
   isAsync?: boolean;
   /** Whether the node depends on event time in a way that its stores do not show, as a lookup or a timer does. */

@@ -10,6 +10,8 @@ export type StoreLayout =
   | {
       readonly kind: 'window';
       readonly sizeMs: number;
+      /** Returns the end of a window, if that is not always `sizeMs` after its start. */
+      readonly endOf?: ((startMs: number) => number) | undefined;
       readonly retentionMs: number;
       /**
        * The sort order of entries. `time` is best for point lookups of windows, and `key` for scanning all windows of

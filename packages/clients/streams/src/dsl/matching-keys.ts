@@ -1,0 +1,52 @@
+/** Checks that equal keys of several topics are in the same partition, which requires that they have the same bytes. */
+import { Buffer } from 'node:buffer';
+import type { Serde } from '@skarab/client';
+import { bytesOf } from '../core/formats/fields.ts';
+import { serializeNow, unwrapSerde } from '../core/formats/serdes.ts';
+import { throwTopologyError } from '../core/streams-error.ts';
+import type { GraphNode } from '../core/topology/graph-node.ts';
+
+const SAMPLES = [1, 1n, 'a', '1', true];
+const CONTEXT = { topic: '', isKey: true };
+
+/**
+ * Throws if the key serdes of these sources are known to differ. It also has each input compare its keys with those of
+ * a repartition topic, because only the records show how another program writes them.
+ */
+export function requireMatchingKeys(nodes: readonly GraphNode[]): void {
+  // The responses of a foreign-key join are not partitioned by their keys.
+  const sources = nodes.map(({ source }) => source!).filter(({ writer }) => writer?.choosesPartition !== true);
+  const repartitioned = sources.find(({ role }) => role === 'internal');
+  for (const [index, a] of sources.entries()) {
+    if (a.role !== 'internal' && repartitioned !== undefined) a.partitionedLike = repartitioned;
+    const b = sources.slice(index + 1).find(({ key }) => differ(unwrapSerde(a.key), unwrapSerde(key)));
+    if (b !== undefined)
+      throwTopologyError(
+        `the keys of ${a.topics[0]!.name} and ${b.topics[0]!.name} cannot match, because their serdes write different bytes, which go to different partitions: use one serde, or repartition a stream with the other side's, as in repartition({ name, key })`,
+      );
+  }
+}
+
+/** Serdes do not name their format, so this tries keys that both can write and read back. */
+function differ(a: Serde<unknown>, b: Serde<unknown>): boolean {
+  if (a === b) return false;
+  return SAMPLES.some((sample) => {
+    const [first, second] = [encode(a, sample), encode(b, sample)];
+    if (first !== undefined && second !== undefined) return Buffer.compare(first, second) !== 0;
+    return (first !== undefined && usesRegistry(b)) || (second !== undefined && usesRegistry(a));
+  });
+}
+
+/** Such a serde writes a schema ID that a serde without a registry cannot know. */
+const usesRegistry = ({ prepare, prepareTopic }: Serde<unknown>): boolean =>
+  prepare !== undefined && prepareTopic !== undefined;
+
+function encode(serde: Serde<unknown>, sample: unknown): Uint8Array | undefined {
+  if (serde.prepareTopic !== undefined) return undefined;
+  try {
+    const bytes = bytesOf(serializeNow(serde, sample, CONTEXT));
+    return serde.deserialize(bytes, CONTEXT, { header: () => undefined }) === sample ? bytes : undefined;
+  } catch {
+    return undefined;
+  }
+}
