@@ -195,3 +195,11 @@ test('fetches for other tasks while a table with a backlog waits for them, and j
   await start(app, { maxQueuedRecords: 1, consumer: { fetchMaxBytes: 1, fetchMaxWaitMs: 50 } });
   await untilLatest('out', { 55: '50', 105: '100', 155: '150' });
 });
+
+test('closes an application that is between two polls of the upstream progress', async (t) => {
+  const { start } = await sceneOf(t, { a: 1, out: 1 });
+  const app = finals((app) => app.stream(a).selectKey(String) as never, { size: '1m' });
+  const { streams } = await start(app, { commitIntervalMs: 1000 });
+  await streams.close();
+  assert.deepEqual(streams.tasks(), []);
+});

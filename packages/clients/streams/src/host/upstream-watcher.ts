@@ -34,7 +34,7 @@ export class UpstreamWatcher {
     try {
       while (this.#progress.repartitions.length > 0 && !signal.aborted) {
         await sleep(context.clock, intervalMs, signal);
-        await this.#poll(signal);
+        if (!signal.aborted) await this.#poll(signal);
       }
     } catch (error) {
       if (!signal.aborted) fail(error);
