@@ -89,6 +89,7 @@ test('convert allows other types, but no loss', () => {
 test('the order of properties does not tell keys apart', () => {
   const key = { b: [{ y: 1, x: -0 }], a: 1 };
   assert.equal(write(key, {}, true), '{"a":1,"b":[{"x":0,"y":1}]}');
+  assert.equal(write({ b: 1, a: 1 }, {}, true), '{"a":1,"b":1}');
   assert.equal(write({ b: 1, a: 1 }, { sortKeys: false }, true), '{"b":1,"a":1}');
   assert.equal(write({ b: 1, a: 1 }), '{"b":1,"a":1}');
 });
