@@ -16,7 +16,7 @@ import type { Rejections } from './rejections.ts';
 import { findStarts, type Start } from './start-lookups.ts';
 import type { TargetProbe } from './target-probe.ts';
 
-interface TaskParts {
+interface PositionDependencies {
   readonly context: SourceTaskContext<typeof sourceSettings>;
   readonly partitions: readonly MirroredPartition[];
   readonly reader: BatchReader;
@@ -33,40 +33,42 @@ interface TaskParts {
 }
 
 export class FetchPositions {
-  readonly #parts: TaskParts;
+  readonly #dependencies: PositionDependencies;
   /** Why a remote partition accepts no records, by its name. */
   #unwritable = new Map<string, string>();
   /** The partitions whose last replicated record is yet to be read again, and whether that is being fetched. */
   readonly #unchecked = new Map<MirroredPartition, boolean>();
 
-  constructor(parts: TaskParts) {
-    this.#parts = parts;
+  constructor(dependencies: PositionDependencies) {
+    this.#dependencies = dependencies;
   }
 
   /** Starts the partitions that wait, retries the blocked ones, and notices a deleted remote topic. */
   async check(): Promise<void> {
-    const { signal, logger } = this.#parts.context;
-    const copied = this.#parts.partitions.filter(({ targetTopicId }) => targetTopicId !== undefined);
+    const { signal, logger } = this.#dependencies.context;
+    const copied = this.#dependencies.partitions.filter(({ targetTopicId }) => targetTopicId !== undefined);
     const ids =
       copied.length === 0
         ? undefined
         : await fetchTopicIds(
-            this.#parts.target.admin,
+            this.#dependencies.target.admin,
             copied.map(({ remoteTopic }) => remoteTopic),
             { signal },
           );
     const deleted = copied.find(({ remoteTopic, targetTopicId }) => ids!.get(remoteTopic) !== targetTopicId);
     if (deleted !== undefined)
-      return this.#parts.context.restart(`The remote topic ${deleted.remoteTopic} was deleted.`);
+      return this.#dependencies.context.restart(`The remote topic ${deleted.remoteTopic} was deleted.`);
     await this.#blockUnwritable();
 
-    const idle = this.#parts.partitions.filter(({ hasStarted, blockage }) => !hasStarted || blockage !== undefined);
+    const idle = this.#dependencies.partitions.filter(
+      ({ hasStarted, blockage }) => !hasStarted || blockage !== undefined,
+    );
     if (idle.length === 0) return;
-    await this.#parts.target.readConfigs(idle.map(({ remoteTopic }) => remoteTopic));
+    await this.#dependencies.target.readConfigs(idle.map(({ remoteTopic }) => remoteTopic));
     for (const partition of idle)
       if (
         partition.hasStarted &&
-        (partition.blockage?.cause !== 'rejected' || this.#parts.rejections.limitOf(partition) === undefined)
+        (partition.blockage?.cause !== 'rejected' || this.#dependencies.rejections.limitOf(partition) === undefined)
       )
         this.#fetchFrom(partition);
 
@@ -75,8 +77,8 @@ export class FetchPositions {
     let count = 0;
     try {
       for await (const start of findStarts(
-        this.#parts.context,
-        { source: this.#parts.source, target: this.#parts.target.admin },
+        this.#dependencies.context,
+        { source: this.#dependencies.source, target: this.#dependencies.target.admin },
         waiting,
       )) {
         this.#start(start);
@@ -87,11 +89,11 @@ export class FetchPositions {
       for (const partition of waiting) if (!partition.hasStarted) partition.blockage = { cause: 'start', reason };
     }
     if (count > 0) logger.info({ count }, 'copying partitions');
-    if (!signal.aborted) this.#parts.lag.report();
+    if (!signal.aborted) this.#dependencies.lag.report();
   }
 
   #start({ partition, facts: { sourceId, target, stored }, plan }: Start): void {
-    const { isExactlyOnce, logger } = this.#parts.context;
+    const { isExactlyOnce, logger } = this.#dependencies.context;
     partition.hasStarted = true;
     partition.targetTopicId = target?.topicId;
 
@@ -110,7 +112,7 @@ export class FetchPositions {
       partition.isExact = isExactlyOnce && stored?.isExact === true && !plan.isRecopy;
       // Publish an empty run, so that offsets can be translated even if the partition stays empty.
       if (target !== undefined)
-        this.#parts.map?.addAnchor(
+        this.#dependencies.map?.addAnchor(
           partition,
           { sourceId, targetId: target.topicId },
           plan.isAtStart ? FROM_START : plan.offset,
@@ -118,7 +120,7 @@ export class FetchPositions {
         );
       // Store the position at once, or a restart could choose a later one.
       const position = partition.moveTo(plan.offset);
-      if (!plan.isAtStart) this.#parts.notify(position);
+      if (!plan.isAtStart) this.#dependencies.notify(position);
     }
     this.#fetchFrom(partition);
   }
@@ -129,7 +131,7 @@ export class FetchPositions {
    * because a transaction cannot end while one of its partitions is offline.
    */
   async #blockUnwritable(): Promise<void> {
-    const { context, partitions, reader, target, isWorkerBlocked } = this.#parts;
+    const { context, partitions, reader, target, isWorkerBlocked } = this.#dependencies;
     const before = this.#unwritable;
     this.#unwritable = await target.findUnwritable(partitions.map(({ remoteTopic }) => remoteTopic));
     const blocked = partitions.filter((partition) => partition.hasStarted && this.#block(partition));
@@ -157,12 +159,12 @@ export class FetchPositions {
     if (this.#block(partition)) return;
     if (this.#unchecked.has(partition)) this.#unchecked.set(partition, false);
     if (partition.blockage?.cause !== 'unreadable') partition.blockage = undefined;
-    this.#parts.reader.seek(partition, partition.passedOffset, partition.topicId, partition.leaderEpoch);
+    this.#dependencies.reader.seek(partition, partition.passedOffset, partition.topicId, partition.leaderEpoch);
   }
 
   blockUnreadable(partition: MirroredPartition, { message }: Error): void {
     partition.blockage = { cause: 'unreadable', reason: `${nameOf(partition)} cannot be read: ${message}` };
-    this.#parts.reader.stop(partition);
+    this.#dependencies.reader.stop(partition);
   }
 
   /** Whether the results of a partition belong to `checkLastRecord`, and must not be replicated. */
@@ -179,7 +181,7 @@ export class FetchPositions {
     const { offset, timestamp } = partition.lastRecord!;
     if (!this.#unchecked.get(partition)) {
       this.#unchecked.set(partition, true);
-      this.#parts.reader.seek(partition, offset, partition.topicId);
+      this.#dependencies.reader.seek(partition, offset, partition.topicId);
       return [];
     }
     if (result.kind === 'batches' && result.offset !== offset) return [];
@@ -190,7 +192,7 @@ export class FetchPositions {
       return [];
     }
     const { topic, partition: index, topicId = null, passedOffset } = partition;
-    const { gaps, reader, context } = this.#parts;
+    const { gaps, reader, context } = this.#dependencies;
     await gaps.report({
       topic,
       partition: index,
@@ -211,9 +213,9 @@ export class FetchPositions {
   async recover(partition: MirroredPartition, { kind, offset, truncatedTo }: Discontinuity): Promise<SourceItem> {
     const { topic, partition: index, topicId = null } = partition;
     const report = (reason: Gap['reason'], firstOffset: number, lastOffset: number | null): Promise<void> =>
-      this.#parts.gaps.report({ topic, partition: index, reason, firstOffset, lastOffset, topicId });
+      this.#dependencies.gaps.report({ topic, partition: index, reason, firstOffset, lastOffset, topicId });
     const offsetAt = async (end: 'earliest' | 'latest'): Promise<number> =>
-      (await this.#parts.reader.offsetsAt(end, [partition], { signal: this.#parts.context.signal }))[0]!;
+      (await this.#dependencies.reader.offsetsAt(end, [partition], { signal: this.#dependencies.context.signal }))[0]!;
 
     let next = 0;
     if (kind === 'recreated') {
@@ -243,7 +245,7 @@ export class FetchPositions {
     this.#unchecked.delete(partition);
     const position = partition.moveTo(offset);
     this.#fetchFrom(partition);
-    this.#parts.context.requestCommit();
+    this.#dependencies.context.requestCommit();
     return position;
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Detects that ALTER TABLE has written the rows of a table anew, for which PostgreSQL streams nothing. That hides the
+ * Detects that ALTER TABLE has rewritten the rows of a table, for which PostgreSQL streams nothing. That hides the
  * values that `ALTER COLUMN … TYPE` computes, and all changes between `SET UNLOGGED` and `SET LOGGED`.
  *
  * A rewrite gives the table a new file, but so do VACUUM FULL and TRUNCATE, which lose nothing. They differ like this:
