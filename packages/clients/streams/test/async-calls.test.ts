@@ -110,7 +110,10 @@ test('retries errors and timeouts with growing delays, until retries or retryIf 
   const results: unknown[] = [];
   for (; nowMs < Number.POSITIVE_INFINITY; nowMs = host.task.deadlineMs) results.push(...(await host.settle(nowMs)));
   assert.deepEqual(attempts, ['slow@0', 'down@0', 'invalid@0', 'down@100', 'down@300', 'slow@600']);
-  assert.deepEqual([results, host.events.map(({ offset }) => offset)], [['slow'], [1, 2]]);
+  assert.deepEqual(
+    [results, host.events.map(({ type, offset }) => `${type} ${offset}`)],
+    [['slow'], ['call-retried 1', 'call-retried 1', 'call-retried 0', 'dropped 1', 'dropped 2']],
+  );
 });
 
 test('retries without a delay in the test driver', async () => {

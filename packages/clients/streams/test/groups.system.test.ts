@@ -150,7 +150,7 @@ test('says in one sentence why it cannot start', async (t) => {
   assert.match(messages.shift(), /^cannot initialize the transactional ID h-.*with fewer than three brokers, lower/);
   assert.match(messages.pop(), /^cannot reach the cluster: /);
   assert.deepEqual(messages, [
-    'cannot run a: Following topics do not have the same number of partitions: [{four=4, three=3}] (repartition one side of the join, or reset the application if an input has got more partitions)',
+    'cannot run a: Following topics do not have the same number of partitions: [{four=4, three=3}] (for a join, repartition one side; if an input has got more partitions, give the repartition after it the old number with repartition({ name, partitions }), or reset the application)',
     'cannot run b: Source topics absent are missing (create them, or check their names)',
     'cannot run c: Output topics absent are missing (create them, or check their names)',
     'cannot run d: the topic absent of a global table is missing (create it, or check its name)',

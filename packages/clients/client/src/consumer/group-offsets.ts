@@ -127,7 +127,7 @@ export class GroupOffsets {
    * @throws the signal's abort reason.
    */
   fetch(
-    partitions: readonly TopicPartition[],
+    partitions: readonly TopicPartition[] | 'all',
     limits: CallTime,
     requireStable = true,
   ): Promise<Map<string, CommittedPosition>> {
@@ -208,16 +208,18 @@ export class GroupOffsets {
   }
 
   async #fetchOnce(
-    partitions: readonly TopicPartition[],
+    partitions: readonly TopicPartition[] | 'all',
     requireStable: boolean,
   ): Promise<Map<string, CommittedPosition>> {
     const { memberId, epoch: memberEpoch } = this.#identity();
-    const byTopic = Map.groupBy(partitions, ({ topic }) => topic);
-    const topics = [...byTopic].map(([name, those]) => ({
-      name,
-      topicId: ZERO_UUID,
-      partitionIndexes: those.map(({ partition }) => partition),
-    }));
+    const byTopic = partitions === 'all' ? null : Map.groupBy(partitions, ({ topic }) => topic);
+    const topics =
+      byTopic &&
+      [...byTopic].map(([name, those]) => ({
+        name,
+        topicId: ZERO_UUID,
+        partitionIndexes: those.map(({ partition }) => partition),
+      }));
     const groups = [{ groupId: this.#coordinator.key, memberId: memberId || null, memberEpoch, topics }];
     const response = await this.#coordinator.send(fetchByName, newOffsetFetchRequest({ groups, requireStable }));
     const group = response.groups[0];

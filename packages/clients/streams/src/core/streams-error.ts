@@ -16,5 +16,10 @@ export function throwTopologyError(sentence: string): never {
 }
 
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  try {
+    return String(error instanceof Error ? error.message : error);
+  } catch {
+    // User code can throw anything, such as an object without a prototype.
+    return Object.prototype.toString.call(error);
+  }
 }

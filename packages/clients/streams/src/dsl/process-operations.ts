@@ -34,6 +34,7 @@ export function processFlow(
   const name = options.name ?? flow.graph.name(keepsKey ? 'KSTREAM-PROCESSVALUES' : 'KSTREAM-PROCESSOR');
   const result = append(flow, name, operator, keepsKey ? 'value' : 'both', specsOf(stores));
   result.node.usesEventTime = timers.some(({ by }) => by === 'stream-time');
+  result.node.readsTables = true;
   return result;
 }
 

@@ -197,6 +197,7 @@ export function joinTable(
   ]);
   if (isLeft) keepNullKeys(joined.node);
   joined.node.usesEventTime = true;
+  joined.node.readsTables = true;
   return { ...joined, sources: copartition(flow, table) };
 }
 

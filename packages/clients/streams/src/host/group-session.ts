@@ -134,7 +134,7 @@ export class GroupSession {
    * @throws the signal's abort reason.
    */
   lastCommitted(
-    partitions: readonly TopicPartition[],
+    partitions: readonly TopicPartition[] | 'all',
     limits: { readonly timeoutMs: number; readonly signal: AbortSignal },
   ): Promise<Map<string, CommittedPosition>> {
     return this.#offsets.fetch(partitions, limits, false);

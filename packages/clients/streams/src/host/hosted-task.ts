@@ -16,6 +16,7 @@
  */
 import { sleep } from '@skarab/base';
 import { nameOf } from '@skarab/client/internal';
+import { isForeignMetadata } from '../core/formats/commit-metadata.ts';
 import { type AssignedTask, taskName } from '../core/runtime/assignment.ts';
 import type { TaskOffset } from '../core/task/task-ports.ts';
 import type { Subtopology } from '../core/topology/plan.ts';
@@ -33,6 +34,7 @@ import type { StoreState, TaskState } from './task-state.ts';
 const SOURCE_CHECK_MS = 2000;
 /** How often a running task checks whether an input that lacks its partition has got it. */
 const PARTITION_CHECK_MS = 10_000;
+const FORMER_OFFSETS_TIMEOUT_MS = 30_000;
 
 export class HostedTask {
   readonly id: AssignedTask;
@@ -141,6 +143,8 @@ export class HostedTask {
       }),
     );
 
+    if (committed.length === 0) committed.push(...(await this.#formerOffsets(state, all, signal)));
+
     const tableTopics = nodes
       .flatMap(({ source }) => (source?.role === 'table' ? source.topics : []))
       .map(({ name }) => name);
@@ -155,6 +159,25 @@ export class HostedTask {
     this.#start = { id: this.id, state, committed, inputs: starts };
     for (const topic of all) if (!topics.includes(topic)) void this.#watchForPartition(topic, this.#restoring!.signal);
     wake();
+  }
+
+  /**
+   * Returns the offsets of other topics than `inputs`, if the task has state. That state comes from an earlier topology
+   * with other inputs, whose offsets hold the stream times of its stores and say which results are already emitted.
+   */
+  async #formerOffsets(
+    state: TaskState | undefined,
+    inputs: readonly string[],
+    signal: AbortSignal,
+  ): Promise<TaskOffset[]> {
+    const { partition } = this.id;
+    if (!this.#logged(state).some((store) => (store.checkpoints.get(partition)?.offset ?? 0) > 0)) return [];
+    const found = await this.#dependencies.group.lastCommitted('all', { timeoutMs: FORMER_OFFSETS_TIMEOUT_MS, signal });
+    const suffix = nameOf({ topic: '', partition });
+    return [...found]
+      .filter(([name, { metadata }]) => name.endsWith(suffix) && !isForeignMetadata(metadata))
+      .map(([name, { offset, metadata }]) => ({ topic: name.slice(0, -suffix.length), offset, metadata }))
+      .filter(({ topic }) => !inputs.includes(topic));
   }
 
   /** Restarts the task when a topic gets its partition. The group does not, because the set of tasks stays the same. */
@@ -177,6 +200,7 @@ export class HostedTask {
         const [committed] = await this.#committed([store.plan.changelog!], signal);
         await changelogReader.restore(changelog, committed?.offset ?? 0, signal);
         await sleep(context.clock, SOURCE_CHECK_MS, signal);
+        signal.throwIfAborted();
       }
       await changelogReader.restore(changelog, 'never', signal);
     };

@@ -38,6 +38,7 @@ export class StreamsTelemetry {
       aborted: metrics.counter('thread.abort'),
       'state-dropped': metrics.counter('state.dropped'),
       'offset-reset': metrics.counter('task.offset.reset'),
+      'call-retried': metrics.counter('task.call.retries'),
       'future-timestamp': metrics.counter('task.future.records'),
     };
   }

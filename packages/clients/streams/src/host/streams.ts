@@ -20,8 +20,8 @@ export interface TaskStatus {
   /** Whether the task is restoring its state or running. */
   readonly phase: TaskPhase;
   /**
-   * The number of offsets left to fetch: from the input topics for a running active task, and otherwise from the
-   * changelogs.
+   * The number of offsets that are left: to process in the input topics for a running active task, and otherwise to
+   * fetch from the changelogs.
    */
   readonly lag: number;
 }

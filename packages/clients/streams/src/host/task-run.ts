@@ -115,9 +115,12 @@ export class TaskRun {
     this.#task.stopInput();
   }
 
-  /** The number of input offsets that the task has not received yet. */
+  /** The number of input offsets that the task has not finished, including those that wait in a queue or for a call. */
   get lag(): number {
-    return this.#inputs.reduce((sum, { endOffset, position }) => sum + Math.max(0, endOffset - position!.offset), 0);
+    return this.#inputs.reduce((sum, { topic, endOffset }, index) => {
+      const finished = this.#task.finishedOffsetOf(topic);
+      return sum + Math.max(0, endOffset - (finished < 0 ? this.#start.inputs[index]!.offset : finished));
+    }, 0);
   }
 
   /**

@@ -2,10 +2,14 @@
  * The metadata that Kafka Streams commits with an offset. It is a Base64 string that encodes the version (1 byte,
  * always 2), the partition time (8 bytes) and an optional list of named timestamps. Java preserves the entries whose
  * names it does not know.
+ *
+ * If that would exceed the brokers' default limit, the times follow the list in a compact form, which Java ignores. It
+ * has, for each distinct time: the time (8 bytes), a count (4 bytes), and a hash of each name.
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
 import { FieldReader, FieldWriter } from './fields.ts';
+import { murmur3 } from './murmur3.ts';
 
 export interface CommitMetadata {
   /** The highest timestamp processed from this partition, or -1 if it is unknown. */
@@ -18,11 +22,42 @@ export const WATERMARK = '#watermark';
 
 const NONE: CommitMetadata = { partitionTimeMs: -1, times: [] };
 
+/** The bytes whose Base64 form fits the default of `offset.metadata.max.bytes`. */
+const MAX_SIZE = 3072;
+const HASH_SIZE = 6;
+
+const hashOf = (name: string): Uint8Array => murmur3(Buffer.from(name)).subarray(0, HASH_SIZE);
+const nameOfHash = (hash: Uint8Array): string => `#${Buffer.from(hash).toString('hex')}`;
+
+/** Looks up one of the `times` of `readCommitMetadata`, whichever form the metadata had. */
+export function findTime(times: ReadonlyMap<string, number>, name: string): number | undefined {
+  return times.get(name) ?? (times.size === 0 ? undefined : times.get(nameOfHash(hashOf(name))));
+}
+
 export function writeCommitMetadata({ partitionTimeMs, times }: CommitMetadata): string {
+  const plain = writeList(partitionTimeMs, times).finish();
+  if (plain.length <= MAX_SIZE) return plain.toString('base64');
+
+  const watermark = times.find(([name]) => name === WATERMARK) ?? [WATERMARK, -1];
+  const writer = writeList(partitionTimeMs, [watermark]);
+  const others = times.filter((entry) => entry !== watermark);
+  for (const [timeMs, entries] of Map.groupBy(others, ([, timeMs]) => timeMs)) {
+    writer.integer(timeMs, 8).integer(entries.length, 4);
+    for (const [name] of entries) writer.raw(hashOf(name));
+  }
+  return writer.finish().toString('base64');
+}
+
+function writeList(partitionTimeMs: number, times: CommitMetadata['times']): FieldWriter {
   const writer = new FieldWriter().integer(2, 1).integer(partitionTimeMs, 8);
   if (times.length > 0) writer.integer(times.length, 4);
   for (const [name, timeMs] of times) writer.sized(name).integer(timeMs, 8);
-  return writer.finish().toString('base64');
+  return writer;
+}
+
+/** Whether another program, such as an offset reset tool, has committed the offset. */
+export function isForeignMetadata(text: string): boolean {
+  return readCommitMetadata(text) === NONE;
 }
 
 /**
@@ -38,6 +73,10 @@ export function readCommitMetadata(text: string): CommitMetadata {
     const times: [string, number][] = [];
     for (let count = reader.remaining > 0 ? reader.integer(4) : 0; count > 0; count--)
       times.push([reader.text(), reader.integer(8)]);
+    while (reader.remaining > 0) {
+      const timeMs = reader.integer(8);
+      for (let count = reader.integer(4); count > 0; count--) times.push([nameOfHash(reader.raw(HASH_SIZE)), timeMs]);
+    }
     return { partitionTimeMs, times };
   } catch (error) {
     if (error instanceof CorruptDataError) return NONE;

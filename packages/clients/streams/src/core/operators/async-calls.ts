@@ -2,10 +2,11 @@
  * The processor behind `mapAsync`. Calls start in record order and run concurrently. Their records wait in the
  * `StageBuffer`, which forwards the results in record order.
  */
-import { StreamsError } from '../streams-error.ts';
+import { messageOf, StreamsError } from '../streams-error.ts';
+import { describeInput } from '../task/failures.ts';
 import type { Operator, ProcessorNode } from '../task/processor-node.ts';
 import type { PendingCalls } from '../task/stage-buffer.ts';
-import { createRecord, type StreamRecord } from '../task/stream-record.ts';
+import { createRecord, type RecordContext, type StreamRecord } from '../task/stream-record.ts';
 import type { Header } from '../task/task-ports.ts';
 
 /** The context that a `mapAsync` function receives in addition to the value. */
@@ -70,6 +71,7 @@ class Attempt implements CallContext<unknown> {
 
 interface Call {
   readonly record: StreamRecord;
+  readonly recordContext: RecordContext;
   /** The running attempt. It is undefined before the first one, between two, and after the last. */
   running: Attempt | undefined;
   attempts: number;
@@ -117,6 +119,7 @@ class CallQueue implements PendingCalls {
   add(record: StreamRecord): void {
     const call: Call = {
       record,
+      recordContext: this.#node.task.inbox!.recordContext,
       running: undefined,
       attempts: 0,
       waitMs: 0,
@@ -234,12 +237,23 @@ class CallQueue implements PendingCalls {
     if (!hasFailed || call.attempts > retries || !this.#mayRetry(call)) {
       call.isSettled = true;
       this.#active.delete(call);
-    } else if (this.#node.task.settings.isSequential) this.#start(call);
+      return;
+    }
+
+    this.#reportRetry(call);
+    if (this.#node.task.settings.isSequential) this.#start(call);
     else
       this.#wait(
         call,
         Math.min(retryDelayMs * 2 ** Math.min(call.attempts - 1, 30), Math.max(retryDelayMs, MAX_RETRY_DELAY_MS)),
       );
+  }
+
+  #reportRetry({ record: { timestamp }, recordContext: { topic, offset }, attempts, outcome }: Call): void {
+    const { name: processorNodeId, task } = this.#node;
+    const place = { topic, partition: task.partition, offset };
+    const message = `attempt ${attempts} of ${processorNodeId} for ${describeInput(place)} failed, and is retried: ${messageOf(outcome)}`;
+    task.ports.report({ type: 'call-retried', reason: undefined, processorNodeId, ...place, timestamp, message });
   }
 
   #mayRetry(call: Call): boolean {

@@ -160,7 +160,7 @@ export function resolveResponse(spec: ForeignKeyJoinSpec, requestSink: Operator)
       sendRequest(createRecord(foreignKey, subscription, timestamp, headers));
     };
 
-    return (record) => {
+    return afterCaches(node, (record) => {
       const { hash, value } = record.value as Response;
       const left = lookUp(record.key);
 
@@ -170,7 +170,13 @@ export function resolveResponse(spec: ForeignKeyJoinSpec, requestSink: Operator)
         left === undefined || hash === null
           ? left === undefined && hash === null
           : isHashOf(left.bytes, hash) || isHashOf(bytesOf(values.encode(left.value)), hash);
-      if (!isCurrent && left !== undefined && left.bytes === undefined) subscribeAgain(record, left.value);
+
+      // In an inner join, an update without a match gets no response, so an outdated retraction may be the last one.
+      const retracts = !isCurrent && !spec.isLeft && value === null;
+      if (retracts && (left === undefined || (spec.foreignKeyOf(left.value, record.key) ?? null) === null))
+        return node.forward(createRecord(record.key, null, record.timestamp, record.headers));
+      if (!isCurrent && left !== undefined && (retracts || left.bytes === undefined))
+        subscribeAgain(record, left.value);
       if (!isCurrent)
         return node.drop(
           'superseded',
@@ -187,6 +193,6 @@ export function resolveResponse(spec: ForeignKeyJoinSpec, requestSink: Operator)
           record.headers,
         ),
       );
-    };
+    });
   };
 }

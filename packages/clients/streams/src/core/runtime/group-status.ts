@@ -23,7 +23,8 @@ const FATAL_STATUSES: readonly FatalStatus[] = [
   {
     code: 'INCORRECTLY_PARTITIONED_TOPICS',
     limitMs: 3000,
-    advice: 'repartition one side of the join, or reset the application if an input has got more partitions',
+    advice:
+      'for a join, repartition one side; if an input has got more partitions, give the repartition after it the old number with repartition({ name, partitions }), or reset the application',
   },
   { code: 'MISSING_INTERNAL_TOPICS', limitMs: 30_000, advice: 'check the ACLs, and the option replicationFactor' },
   { code: 'SHUTDOWN_APPLICATION', limitMs: 0, advice: 'see the log of that member' },

@@ -9,7 +9,7 @@
  * 3. Once task 1_2 has processed offset 899, it has every record before 10:05.
  */
 import { getOrInsert } from '@skarab/base';
-import { readCommitMetadata, WATERMARK } from '../formats/commit-metadata.ts';
+import { findTime, readCommitMetadata, WATERMARK } from '../formats/commit-metadata.ts';
 import { IdleRule } from '../task/idle-rule.ts';
 import type { TaskOffset, UpstreamReport } from '../task/task-ports.ts';
 import { findTimedRepartitions, type TimedRepartition } from '../topology/lineage.ts';
@@ -74,10 +74,10 @@ export class UpstreamProgress {
         return {
           name: `${input}-${partition}`,
           timeMs: times.get(WATERMARK) ?? -1,
-          heldMs: times.get(heldName) ?? Number.POSITIVE_INFINITY,
+          heldMs: findTime(times, heldName) ?? Number.POSITIVE_INFINITY,
           offset: endOffset,
           isCaughtUp: isAtEnd && reportOf(input)?.isIdle !== false,
-          isDone: isAtEnd && !times.has(closingName) && reportOf(input)?.isCaughtUp !== false,
+          isDone: isAtEnd && findTime(times, closingName) === undefined && reportOf(input)?.isCaughtUp !== false,
         };
       }),
     );

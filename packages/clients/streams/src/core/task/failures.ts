@@ -75,7 +75,7 @@ export function buildDlqRecords(failure: RecordFailure, topic: string, nowMs: nu
 
   const cause = { exception: error instanceof Error ? error.name : typeof error, message: messageOf(error) };
   const place = { topic: failure.topic, partition: String(failure.partition), offset: String(failure.offset) };
-  const full = toHeaders({ ...cause, stacktrace: stackOf(error), ...place }, MAX_HEADER_LENGTH);
+  const full = toHeaders({ ...cause, stacktrace: stackOrMessageOf(error), ...place }, MAX_HEADER_LENGTH);
   const short = toHeaders({ ...cause, ...place }, SHORT_HEADER_LENGTH);
   const without = (omitted: string) => [...short, ...toHeaders({ omitted }, SHORT_HEADER_LENGTH)];
 
@@ -86,4 +86,12 @@ export function buildDlqRecords(failure: RecordFailure, topic: string, nowMs: nu
     { key, value: null, headers: [...own, ...without('value')] },
     { key: null, value: null, headers: without('key, value, headers') },
   ].map((form) => ({ topic, partition: undefined, partitionKey: undefined, timestamp: Math.floor(nowMs), ...form }));
+}
+
+function stackOrMessageOf(error: unknown): string {
+  try {
+    return stackOf(error);
+  } catch {
+    return messageOf(error);
+  }
 }

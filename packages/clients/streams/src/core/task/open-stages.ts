@@ -1,6 +1,6 @@
 /** Creates the stages of a task, and initializes and connects their processors. */
 import { getOrInsert } from '@skarab/base';
-import { readCommitMetadata } from '../formats/commit-metadata.ts';
+import { isForeignMetadata, readCommitMetadata } from '../formats/commit-metadata.ts';
 import { StagedStore } from '../state/staged-store.ts';
 import { fullNameOf, type GraphNode } from '../topology/graph-node.ts';
 import { type TimedRepartition, topicsOf, withAncestors } from '../topology/lineage.ts';
@@ -38,7 +38,16 @@ export function openStages(
   const contexts: TaskContext[] = [];
   const { applicationId, globalStores } = plan;
   const hasTimedInputs = repartitions.some(({ topic }) => topicsOf(nodes, applicationId).includes(topic));
-  const task = { ...id, applicationId, stores: [...stores, ...globalStores], times, settings, hasTimedInputs };
+  const hasLostTimes = times.size === 0 && committed.some(({ metadata }) => isForeignMetadata(metadata));
+  const task = {
+    ...id,
+    applicationId,
+    stores: [...stores, ...globalStores],
+    times,
+    settings,
+    hasTimedInputs,
+    hasLostTimes,
+  };
   for (let count = Math.max(...stages.values()); count >= 0; count--) {
     const [next] = contexts;
     const context = new TaskContext(task, next === undefined ? ports : deferredPorts(next));
@@ -96,11 +105,15 @@ function deferredPorts(next: TaskContext): TaskPorts {
   };
 }
 
-/** Tells each operator's time what lies upstream of it. `repartitions` are those that have watermarks. */
+/**
+ * Tells each operator's time what lies upstream of it. `repartitions` are those that have watermarks. With
+ * `hasLeadingTables`, tables run ahead of the streams that read them, and must keep their history for those.
+ */
 export function connectEventTimes(
   nodes: readonly GraphNode[],
   contexts: readonly TaskContext[],
   repartitions: readonly TimedRepartition[],
+  hasLeadingTables: boolean,
 ): void {
   const { applicationId, settings } = contexts[0]!;
   const all = contexts.flatMap(({ eventTimes }) => eventTimes);
@@ -113,13 +126,14 @@ export function connectEventTimes(
     const times = all.filter((other) => other !== time && nodesOf(other).some((node) => ancestors.has(node)));
     const isRepartitioned = repartitions.some(({ topic }) => topics.includes(topic));
     const isOutOfOrder = isRepartitioned || times.some(({ findOldestHeld }) => findOldestHeld !== undefined);
+    const trailsTables = hasLeadingTables && nodesOf(time).some(({ readsTables }) => readsTables);
     const mayStarve = topics.length > 1 && settings.partitionIdleMs > 0;
     const holdsBackOthers = time.findOldestHeld !== undefined && nodesOf(time).some((node) => beforeSinks.has(node));
 
     time.connect({
       topics,
       times,
-      waits: isOutOfOrder ? 'always' : mayStarve ? 'if-starved' : 'never',
+      waits: isOutOfOrder || trailsTables ? 'always' : mayStarve ? 'if-starved' : 'never',
       followsWatermark: isRepartitioned && holdsBackOthers,
     });
   }

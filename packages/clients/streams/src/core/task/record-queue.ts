@@ -2,6 +2,7 @@ import type { HeaderSource, Serde, SerdeContext } from '@skarab/client';
 import type { SerdeTraits } from '../formats/serdes.ts';
 import type { Source } from '../topology/graph-node.ts';
 import { createInputKeyCheck, type KeyCheck } from './input-key-check.ts';
+import { PartitionTime } from './partition-time.ts';
 import type { ProcessorNode } from './processor-node.ts';
 import { createRecord, NO_HEADERS, type RecordContext, type StreamRecord } from './stream-record.ts';
 import type { TaskContext } from './task-context.ts';
@@ -40,8 +41,8 @@ export class RecordQueue implements HeaderSource {
   lag: number | undefined;
   /** The highest timestamp processed from this queue. */
   timeMs = -1;
-  /** The partition time. It leaves out timestamps that are far ahead, so that a wrong clock moves no watermark. */
-  eventTimeMs = -1;
+  /** It leaves out timestamps that are far ahead, so that a wrong clock moves no watermark. */
+  readonly time = new PartitionTime();
   /** Set for a repartition topic whose readers wait for the tasks that write it. */
   upstream: UpstreamWatermark | undefined;
   /**
@@ -61,6 +62,12 @@ export class RecordQueue implements HeaderSource {
   /** The offset of the first record that is not processed. */
   get nextOffset(): number {
     return this.#batches[0]?.[this.#index]?.offset ?? this.position;
+  }
+
+  /** The partition time. A jump counts unconfirmed only if no record is known to follow it. */
+  get eventTimeMs(): number {
+    const { confirmedMs, jumpMs } = this.time;
+    return this.length > 0 || (this.lag ?? 0) > 0 ? confirmedMs : Math.max(confirmedMs, jumpMs);
   }
 
   add(records: readonly InputRecord[]): void {
@@ -110,7 +117,7 @@ export class RecordQueue implements HeaderSource {
       }
       this.timeMs = timestamp;
     }
-    if (timestamp > this.eventTimeMs && !isFarAhead(task, timestamp)) this.eventTimeMs = timestamp;
+    if (!isFarAhead(task, timestamp)) this.time.observe(timestamp);
     if (task.trace === undefined) forward(record);
     else task.trace(task.recordContext.record!, () => forward(record));
   }
@@ -160,7 +167,8 @@ export class RecordQueue implements HeaderSource {
     }
 
     // A tombstone has no value to take a time from. In a backfill, Kafka's timestamp would be far ahead of the rows.
-    if (role === 'table' && (value === null || key === null)) return Math.max(this.eventTimeMs, 0);
+    if (role === 'table' && (value === null || key === null))
+      return Math.max(this.time.confirmedMs, this.time.jumpMs, 0);
     const extracted = extractor(value, key, timestamp);
     if (extracted !== null && Number.isSafeInteger(Math.floor(extracted))) return Math.floor(extracted);
     throw new RangeError(`the option timestamp must return milliseconds since the epoch, but returned ${extracted}`);

@@ -101,6 +101,11 @@ export class StageBuffer implements StageInput {
     this.#from = from;
   }
 
+  /** The context of the record that the earlier stage is processing. */
+  get recordContext(): RecordContext {
+    return this.#from.recordContext;
+  }
+
   get isEmpty(): boolean {
     return this.#next === this.#entries.length;
   }

@@ -1,5 +1,6 @@
 import { getOrInsert } from '@skarab/base';
 import type { Serde } from '@skarab/client';
+import { findTime } from '../formats/commit-metadata.ts';
 import { fieldOfKey } from '../formats/fields.ts';
 import type { ByteStore } from '../state/byte-store.ts';
 import { openStore } from '../state/open-store.ts';
@@ -36,6 +37,7 @@ interface TaskDescription {
   readonly times: ReadonlyMap<string, number>;
   readonly settings: TaskSettings;
   readonly hasTimedInputs: boolean;
+  readonly hasLostTimes: boolean;
 }
 
 /** Does one page of a long-running job, and returns true if more work remains. */
@@ -109,6 +111,11 @@ export class TaskContext {
     return this.hasTimedInputs ? this.streamTimeMs : Number.POSITIVE_INFINITY;
   }
 
+  /** Whether a tool has set the offsets, which erases the committed times. */
+  get hasLostTimes(): boolean {
+    return this.#description.hasLostTimes;
+  }
+
   /** Whether a failed record can be skipped, so that its bytes must be kept until its results are written. */
   get keepsInputs(): boolean {
     return this.settings.deadLetters !== undefined || this.settings.onError !== undefined;
@@ -148,7 +155,7 @@ export class TaskContext {
   }
 
   time(name: string): CommittedTime {
-    return getOrInsert(this.times, name, () => ({ ms: this.#description.times.get(name) ?? -1 }));
+    return getOrInsert(this.times, name, () => ({ ms: findTime(this.#description.times, name) ?? -1 }));
   }
 
   eventTime(name: string, node: string): EventTime {

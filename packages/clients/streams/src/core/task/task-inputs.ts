@@ -20,7 +20,14 @@ export class TaskInputs implements StageInput {
   readonly #repartitions: readonly RecordQueue[];
   /** The repartition topics for which the tables wait, because their records may look the tables up. */
   readonly #awaitedByTables: readonly RecordQueue[];
+  /** The repartition topics of tables with a history, for which the other inputs wait. */
+  readonly #leading: readonly RecordQueue[];
   readonly #idleRule: IdleRule;
+  /**
+   * The inputs whose records reach a step with event time, and their own rule, if other inputs are only looked up. A
+   * table that was written just now says nothing about how far an idle stream has come.
+   */
+  readonly #timed: { readonly topics: ReadonlySet<string>; readonly rule: IdleRule } | undefined;
   /** The highest timestamp so far. The task's stream time is this, but at most the repartitions' watermark. */
   #highestMs = -1;
   #limitMs = NEVER;
@@ -36,13 +43,18 @@ export class TaskInputs implements StageInput {
     queues: readonly RecordQueue[],
     committed: readonly TaskOffset[],
     repartitions: readonly TimedRepartition[],
+    leading: readonly string[],
+    timedTopics: ReadonlySet<string>,
   ) {
     const repartitionOf = (queue: RecordQueue) => repartitions.find(({ topic }) => topic === queue.topic);
     this.#context = context;
     this.queues = queues;
     this.#repartitions = queues.filter(repartitionOf);
     this.#awaitedByTables = this.#repartitions.filter((queue) => !repartitionOf(queue)!.isCyclic);
+    this.#leading = context.settings.maxIdleMs < 0 ? [] : queues.filter(({ topic }) => leading.includes(topic));
     this.#idleRule = new IdleRule(context.settings.partitionIdleMs);
+    if (timedTopics.size < queues.length)
+      this.#timed = { topics: timedTopics, rule: new IdleRule(context.settings.partitionIdleMs) };
     for (const queue of this.#repartitions) queue.upstream = new UpstreamWatermark();
 
     for (const { topic, offset, metadata } of committed) {
@@ -51,7 +63,7 @@ export class TaskInputs implements StageInput {
       const { partitionTimeMs, times } = readCommitMetadata(metadata);
       const watermarkMs = new Map(times).get(WATERMARK);
       queue.position = offset;
-      queue.timeMs = queue.eventTimeMs = partitionTimeMs;
+      queue.timeMs = queue.time.confirmedMs = partitionTimeMs;
       if (queue.upstream !== undefined) queue.upstream.ms = watermarkMs ?? -1;
       this.#highestMs = Math.max(this.#highestMs, partitionTimeMs);
     }
@@ -73,7 +85,7 @@ export class TaskInputs implements StageInput {
 
   /** The wall-clock time at which an idle input may stop holding back the others. */
   get idleDeadlineMs(): number {
-    return this.queues.length > 1 ? this.#idleRule.deadlineMs : NEVER;
+    return this.queues.length > 1 ? Math.min(this.#idleRule.deadlineMs, this.#timed?.rule.deadlineMs ?? NEVER) : NEVER;
   }
 
   /** Applies the reports of upstream tasks whose records are processed. Returns true if anything has changed. */
@@ -92,18 +104,27 @@ export class TaskInputs implements StageInput {
     const { queues } = this;
     this.hasMoved = false;
     const isEmpty = ({ length, lag }: RecordQueue): boolean => length === 0 && lag === 0;
-    const results = this.#idleRule.apply(
-      nowMs,
-      queues.map((queue) => ({
-        name: queue.topic,
-        timeMs: queue.upstream?.ms ?? queue.eventTimeMs,
-        offset: queue.nextOffset,
-        isCaughtUp: isEmpty(queue) && queue.upstream?.isIdle !== false,
-      })),
-    );
+    const inputs = queues.map((queue) => ({
+      name: queue.topic,
+      timeMs: queue.upstream?.ms ?? queue.eventTimeMs,
+      offset: queue.nextOffset,
+      isCaughtUp: isEmpty(queue) && queue.upstream?.isIdle !== false,
+    }));
 
-    const watermarks = new Map(queues.map(({ topic }, index) => [topic, results[index]!.watermarkMs]));
+    const watermarks = new Map<string, number>();
+    const apply = (rule: IdleRule, some: typeof inputs): void => {
+      for (const [index, { watermarkMs }] of rule.apply(nowMs, some).entries())
+        watermarks.set(some[index]!.name, watermarkMs);
+    };
+    apply(this.#idleRule, inputs);
     this.#assumedMs = Math.min(...this.#repartitions.map(({ topic }) => watermarks.get(topic)!));
+    const timed = this.#timed;
+    if (timed !== undefined)
+      apply(
+        timed.rule,
+        inputs.filter(({ name }) => timed.topics.has(name)),
+      );
+
     const isCaughtUp = queues.every((queue) => isEmpty(queue) && queue.upstream?.isCaughtUp !== false);
     return { nowMs, watermarks, isCaughtUp, holds: new Map() };
   }
@@ -131,6 +152,14 @@ export class TaskInputs implements StageInput {
     }
 
     if (oldest === undefined) return 0;
+    if (this.#leading.length > 0 && !this.#leading.includes(oldest)) {
+      // An older update from a slow upstream task may lie behind the table's next record, or may not be written yet.
+      const table = this.#leading.find(({ upstream }) => !upstream!.isCaughtUp && upstream!.ms <= oldestMs);
+      if (table?.length === 0) return 0;
+      oldest = table ?? oldest;
+      oldestMs = oldest.peek()!.timestamp;
+    }
+
     if (hasEmpty && this.#waitsForEmptyInput(oldest, oldestMs)) return 0;
     if (hasEmpty && oldestMs > this.#starvedMs) this.#starvedMs = oldestMs;
     context.isStarved ||= hasEmpty || oldestMs < this.#starvedMs;

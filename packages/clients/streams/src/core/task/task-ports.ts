@@ -67,13 +67,14 @@ export interface RecordMetadata {
  */
 export type DropReason = 'null-key' | 'null-value' | 'late' | 'expired' | 'superseded' | 'invalid-timestamp' | 'error';
 
-/** Reports a record that was dropped, or whose timestamp is far in the future. */
+/** Reports a record that was dropped, whose timestamp is far in the future, or whose call is retried. */
 export interface TaskEvent extends RecordMetadata {
   /**
    * The kind of event. `future-timestamp` means that the record was processed, but its timestamp is so far ahead of the
-   * clock that the following records may count as late.
+   * clock that the following records may count as late. `call-retried` means that its `mapAsync` call has failed or
+   * timed out, and is made again.
    */
-  readonly type: 'dropped' | 'future-timestamp';
+  readonly type: 'dropped' | 'future-timestamp' | 'call-retried';
   /** Why the record was dropped; undefined for other events. */
   readonly reason: DropReason | undefined;
   /** The name of the processor node, as `describe()` prints it. */

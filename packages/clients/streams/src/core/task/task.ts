@@ -1,5 +1,6 @@
 import { PAGE_LENGTH } from '../state/state-store.ts';
 import { findTimedRepartitions } from '../topology/lineage.ts';
+import { findHistoryInputs, readsBehindCache } from '../topology/lookups.ts';
 import type { Plan } from '../topology/plan.ts';
 import type { CommittedTime, EventTime, Progress } from './event-time.ts';
 import { connectEventTimes, openStages } from './open-stages.ts';
@@ -54,7 +55,8 @@ export class Task {
   constructor(plan: Plan, id: TaskId, committed: readonly TaskOffset[], ports: TaskPorts, settings: TaskSettings) {
     const { nodes } = plan.subtopologies.find((each) => each.id === id.subtopology)!;
     const repartitions = settings.isSequential ? [] : findTimedRepartitions(plan);
-    const { contexts, queues } = openStages(plan, id, committed, ports, settings, repartitions);
+    const cacheBytes = readsBehindCache(nodes) ? 0 : settings.cacheBytes;
+    const { contexts, queues } = openStages(plan, id, committed, ports, { ...settings, cacheBytes }, repartitions);
     const last = contexts.at(-1)!;
     this.#held = repartitions
       .filter(({ sink }) => nodes.includes(sink))
@@ -63,9 +65,14 @@ export class Task {
         held: last.time(heldName),
         closing: last.time(closingName),
       }));
-    connectEventTimes(nodes, contexts, repartitions);
+    const leading = findHistoryInputs(nodes, plan.applicationId).filter((input) =>
+      repartitions.some(({ topic, isCyclic }) => topic === input && !isCyclic),
+    );
+    connectEventTimes(nodes, contexts, repartitions, leading.length > 0);
 
-    this.#inputs = new TaskInputs(contexts[0]!, queues, committed, repartitions);
+    this.#times = contexts.flatMap(({ eventTimes }) => eventTimes);
+    const timedTopics = new Set(this.#times.flatMap(({ lineage }) => lineage.topics));
+    this.#inputs = new TaskInputs(contexts[0]!, queues, committed, repartitions, leading, timedTopics);
     this.inputs = queues.map(({ topic }) => topic);
     this.timedInputs = queues.filter(({ upstream }) => upstream !== undefined).map(({ topic }) => topic);
     this.#stages = contexts.map(
@@ -78,7 +85,6 @@ export class Task {
 
     [this.#first, this.#last] = [this.#stages[0]!, this.#stages.at(-1)!];
     this.#calls = contexts.flatMap(({ inbox }) => inbox?.calls ?? []);
-    this.#times = contexts.flatMap(({ eventTimes }) => eventTimes);
     if (this.#commitsWatermarks) this.#advance = 'due';
   }
 
@@ -105,7 +111,7 @@ export class Task {
   setPosition(topic: string, position: number, lag: number | undefined): void {
     const queue = this.#queueOf(topic);
     if (position !== queue.position && queue.length === 0) this.#first.context.isDirty = true;
-    if (lag === 0 && queue.lag !== 0 && this.inputs.length > 1) this.#needAdvance();
+    if (lag === 0 && queue.lag !== 0 && (this.inputs.length > 1 || queue.time.jumpMs >= 0)) this.#needAdvance();
     queue.position = position;
     queue.lag = lag;
   }
@@ -118,6 +124,11 @@ export class Task {
   /** Whether this input topic's queue is full, so the runtime should pause fetching it. */
   isFull(topic: string): boolean {
     return this.#queueOf(topic).length >= this.#first.context.settings.maxQueuedRecords;
+  }
+
+  /** The offset before which all records of an input are finished, including their calls, or -1 if it is unknown. */
+  finishedOffsetOf(topic: string): number {
+    return this.#last.input.barrier.inputs.find((input) => input.topic === topic)?.offset ?? -1;
   }
 
   /** Makes the task take no further input, so that `process` only finishes what it has begun. */

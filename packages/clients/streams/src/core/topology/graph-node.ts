@@ -52,6 +52,8 @@ export interface GraphNode {
   isAsync?: boolean;
   /** Whether the node depends on event time in a way that its stores do not show, as a lookup or a timer does. */
   usesEventTime?: boolean;
+  /** Whether the node reads its stores at once for each record of a stream, as a lookup or `process` does. */
+  readsTables?: boolean;
 }
 
 export function fullNameOf({ name, isInternal }: TopicRef, applicationId: string): string {
