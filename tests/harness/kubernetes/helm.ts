@@ -2,6 +2,7 @@
 import type { TestContext } from 'node:test';
 import { buildCharts } from '../../../tools/release/charts/charts.ts';
 import { scratchDirectory } from '../../interop/harness.ts';
+import { eventually } from '../eventually.ts';
 import type { ToolResult } from '../kafka-jvm/jvm.ts';
 import { type Kubernetes, PATIENCE_SECONDS } from './kubernetes.ts';
 
@@ -35,7 +36,8 @@ export class Helm {
   async applyCrds(): Promise<void> {
     const chart = 'skarab-operator-crds';
     await this.#kubernetes.run(['helm', 'upgrade', '--install', chart, this.#charts.get(chart)!]);
-    await this.#kubernetes.kubectl('wait', '--for=condition=Established', 'crd', '--all');
+    // `kubectl wait` fails at once for a CRD that has no conditions yet.
+    await eventually(() => this.#kubernetes.kubectl('wait', '--for=condition=Established', 'crd', '--all'));
   }
 
   /** Like `apply`, but does not wait, and resolves also if Helm refuses. */
