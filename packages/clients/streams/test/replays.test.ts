@@ -8,15 +8,22 @@ import { RandomRun } from './model/random-run.ts';
 import { a, b, built, out } from './task-host.ts';
 
 const serdes = { key: text, value: text };
+type JoinOptions = { grace?: number; closeIdleAfter?: '1h' };
 type Row = readonly [topic: string, key: string, value: string | null, timestamp: number];
 
 function append(run: RandomRun, [topic, key, value, timestamp]: Row): void {
   run.append({ topic, key, value, timestamp, partition: undefined, partitionKey: undefined, headers: [] });
 }
 
-function finish(run: RandomRun): Map<string, string> {
+/** Runs until all input is processed, and then for `idleRounds` times two hours. Returns the last values of `out`. */
+function finish(run: RandomRun, idleRounds = 0): Map<string, string> {
   for (let count = 0; count < 1500; count++) run.step(true);
   run.settle();
+  for (let round = 0; round < idleRounds; round++) {
+    run.nowMs += 7_200_000;
+    run.settle();
+  }
+
   const last = new Map(run.read('out').map(({ keyBytes, valueBytes }) => [String(keyBytes), valueBytes]));
   return new Map([...last].flatMap(([key, value]) => (value === null ? [] : [[key, String(value)]])));
 }
@@ -131,3 +138,57 @@ test('drops no record of a backfill because a table that it looks up has recent 
     finish(run);
     assert.deepEqual(run.events, [], seed);
   }));
+
+const LOOKUPS: Record<string, (app: Topology) => readonly [Table<string, string>, JoinOptions]> = {
+  'a join of tables': (app) => {
+    const table = app.table(b, { history: 10 });
+    return [table.join(table.mapValues(String), (value) => value), {}];
+  },
+  'a short history and a grace': (app) => [app.table(b, { history: 10 }), { grace: 8, closeIdleAfter: '1h' }],
+};
+
+for (const [name, lookupOf] of Object.entries(LOOKUPS))
+  test(`joins a sparse, rekeyed stream with ${name} as of each record's time`, () =>
+    forSeeds(8, (random, seed) => {
+      const app = built((app) => {
+        const [table, options] = lookupOf(app);
+        app
+          .stream(a)
+          .selectKey((value) => value[0]!)
+          .leftJoin(table, (id, found) => ({ key: id, value: String(found) }), { name: 'j', ...serdes, ...options })
+          .map((pair) => pair)
+          .to(out);
+      });
+      const run = new RandomRun(app.plan('app'), random, []);
+      const expected = new Map<string, string>();
+      for (let time = 0; time < 300; time++) {
+        for (const key of 'uv') append(run, ['b', key, String(time), time]);
+        if (time % 15 !== 0) continue;
+        const id = 'uv'[random.int(2)]! + time;
+        append(run, ['a', id, id, time]);
+        expected.set(id, String(time));
+      }
+      assert.deepEqual(finish(run, 3), expected, seed);
+    }));
+
+for (const emit of ['updates', 'final'] as const)
+  test(`joins the ${emit === 'final' ? 'final results' : emit} of two windowed counts without a longer retention`, () =>
+    forSeeds(8, (random, seed) => {
+      const app = built((app) => {
+        const [left, right] = [a, b].map((input) =>
+          app
+            .stream(input)
+            .groupByKey()
+            .windowedBy({ size: 10, closeIdleAfter: '1h' })
+            .count({ name: `${input.name}-counts`, emit }),
+        );
+        left!
+          .join(right!, (one, other) => `${one}/${other}`)
+          .toStream()
+          .map((value, { start }) => ({ key: String(start), value: String(value) }))
+          .to(out);
+      });
+      const run = new RandomRun(app.plan('app'), random, []);
+      for (let time = 0; time < 300; time++) append(run, [time % 5 === 0 ? 'b' : 'a', 'k', 'x', time]);
+      assert.deepEqual(finish(run, 3), new Map(Array.from({ length: 30 }, (_, at) => [String(10 * at), '8/2'])), seed);
+    }));

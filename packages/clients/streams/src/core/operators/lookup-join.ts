@@ -47,11 +47,12 @@ export function lookupJoin({ valueGetter, joiner, isLeft, keyOf, grace }: Lookup
 
     // The table keeps its earlier values for records that are still on their way.
     const time = node.eventTime(`${grace?.store.name ?? node.name}#0`);
+    const buffer = { limitMs: Number.POSITIVE_INFINITY };
     for (const store of stores) {
-      store.users.push(time);
+      store.users.push(time, buffer);
       if (store instanceof KeyValueStore) store.replaced ??= new ReplacedValues();
     }
-    return grace === undefined ? join : delayed(node, grace, time, join);
+    return grace === undefined ? join : delayed(node, grace, time, buffer, join);
   };
 }
 
@@ -63,12 +64,17 @@ function delayed(
   node: ProcessorNode,
   { store: spec, graceMs, idleMs }: Grace,
   time: EventTime,
+  buffer: { limitMs: number },
   join: RecordHandler,
 ): RecordHandler {
   const { task } = node;
   const store = task.store(spec);
   const due = new DueEntries(store.bytes, '\0', 0);
   let counter = 0;
+  // A table that runs ahead of the watermark must keep its history for the buffered records, too.
+  const keepHistory = (): void => {
+    buffer.limitMs = time.lineage.waits === 'never' ? Number.POSITIVE_INFINITY : due.nextMs;
+  };
 
   const joinDue = (): boolean => {
     for (const [id, buffered] of due.take(time.ms - graceMs)) {
@@ -80,6 +86,7 @@ function delayed(
       store.bytes.put(id, null);
       store.send(id, null, Math.floor(task.nowMs));
     }
+    keepHistory();
     return due.mayHaveDue(time.ms - graceMs);
   };
   task.addResumable(joinDue);
@@ -116,6 +123,7 @@ function delayed(
     store.send(prefix + int32Key(counter), buffered, Math.floor(task.nowMs));
     time.observe(timestamp);
     due.notice(timestamp);
+    keepHistory();
     task.start(joinDue);
   };
 }

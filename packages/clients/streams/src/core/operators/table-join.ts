@@ -1,6 +1,6 @@
 /** The primary-key join of two tables. An update on either side looks up the same key on the other side. */
 
-import type { Operator } from '../task/processor-node.ts';
+import type { Operator, ProcessorNode } from '../task/processor-node.ts';
 import { JoinChanges, type JoinSides } from './join-changes.ts';
 import type { Joiner, JoinKind } from './stream-join.ts';
 import type { ValueGetterSupplier } from './value-getter.ts';
@@ -17,11 +17,21 @@ function resultOf({ kind, joiner }: TableJoinSpec, left: unknown, right: unknown
   return exists ? (joiner(left, right, key) ?? null) : null;
 }
 
+/** Keeps the windows of both sides until the slower one has sent its last update for them, whatever their retention. */
+function keepWindows(node: ProcessorNode, { left, right }: JoinSides): void {
+  const stores = [...left.stores, ...right.stores].filter(({ layout }) => 'retentionMs' in layout);
+  if (stores.length === 0) return;
+  const time = node.eventTime(`${stores.map(({ name }) => name).join('+')}#join`);
+  time.alwaysWaits = true;
+  for (const { users } of stores.map((spec) => node.task.store(spec))) if (!users.includes(time)) users.push(time);
+}
+
 export function tableJoinSide(spec: TableJoinSpec, isLeft: boolean, isVersioned: boolean): Operator {
   const emitsWithoutMatch = spec.kind === 'outer' || (spec.kind === 'left' && isLeft);
   const join: Joiner = (left, right, key) => resultOf(spec, left, right, key);
 
   return (node) => {
+    keepWindows(node, spec);
     const changes = node.task.shared(spec, () => new JoinChanges(node, spec, join));
     return (record) => {
       if (isVersioned && !record.isLatest) node.drop('superseded', record, 'the table has a later version of its key');
@@ -35,8 +45,8 @@ export function joinValueGetter(spec: TableJoinSpec): ValueGetterSupplier {
     stores: [...new Set([...spec.left.stores, ...spec.right.stores])],
     open(task, seesExpired) {
       const [lookUpLeft, lookUpRight] = [spec.left.open(task, seesExpired), spec.right.open(task, seesExpired)];
-      return (key) => {
-        const [left, right] = [lookUpLeft(key), lookUpRight(key)];
+      return (key, asOfMs) => {
+        const [left, right] = [lookUpLeft(key, asOfMs), lookUpRight(key, asOfMs)];
         const value = resultOf(spec, left?.value ?? null, right?.value ?? null, key);
         return value === null
           ? undefined

@@ -32,6 +32,10 @@ export class DueEntries {
     this.#cursor = undefined;
   }
 
+  get nextMs(): number {
+    return this.#nextMs;
+  }
+
   mayHaveDue(upToMs: number): boolean {
     return this.#nextMs <= upToMs;
   }

@@ -54,6 +54,8 @@ export class EventTime {
   readonly nodes: string[] = [];
   /** The task sets this once all operators are initialized. */
   lineage: Lineage = { topics: [], times: [], waits: 'never', followsWatermark: false };
+  /** Set by an operator that needs the watermark even if its records come in order. */
+  alwaysWaits = false;
   /** The operator's `closeIdleAfter`. */
   idleMs: number | undefined;
   /** Called when the time has advanced without a record. */

@@ -133,7 +133,7 @@ export function connectEventTimes(
     time.connect({
       topics,
       times,
-      waits: isOutOfOrder || trailsTables ? 'always' : mayStarve ? 'if-starved' : 'never',
+      waits: isOutOfOrder || trailsTables || time.alwaysWaits ? 'always' : mayStarve ? 'if-starved' : 'never',
       followsWatermark: isRepartitioned && holdsBackOthers,
     });
   }
