@@ -5,7 +5,7 @@ import { type Random, seededRandom } from '@skarab/base';
 import { text } from '@skarab/client';
 import type { Table, Topology } from '../src/index.ts';
 import { RandomRun } from './model/random-run.ts';
-import { a, b, built, out } from './task-host.ts';
+import { a, b, built, Host, out } from './task-host.ts';
 
 const serdes = { key: text, value: text };
 type JoinOptions = { grace?: number; closeIdleAfter?: '1h' };
@@ -192,3 +192,22 @@ for (const emit of ['updates', 'final'] as const)
       for (let time = 0; time < 300; time++) append(run, [time % 5 === 0 ? 'b' : 'a', 'k', 'x', time]);
       assert.deepEqual(finish(run, 3), new Map(Array.from({ length: 30 }, (_, at) => [String(10 * at), '8/2'])), seed);
     }));
+
+test('deletes the result of a foreign-key leftJoin although its row comes and goes in the cache meanwhile', () => {
+  const options = { name: 'j', foreignKey: (value: string) => value };
+  const app = built((app) => app.table(a).leftJoin(app.table(b), String, options).to(out));
+  const host = new Host(app, { cacheBytes: 1_000_000 });
+  const responses = 'app-j-subscription-response-topic';
+  const receive = (topic: string, offset: number, valueBytes: Uint8Array | null): void => {
+    host.task.add(topic, [{ offset, timestamp: 1, keyBytes: Buffer.from('k'), valueBytes, headers: [] }]);
+    while (host.task.process(0, 1000) > 0);
+  };
+
+  for (const topic of host.task.inputs) host.task.setPosition(topic, 0, 0);
+  receive('a', 0, Buffer.from('x'));
+  // The response to an earlier deletion has neither a hash nor a value.
+  receive(responses, 0, Uint8Array.of(0x80));
+  receive('a', 1, null);
+  host.commit();
+  assert.deepEqual(host.results(), [null]);
+});
