@@ -43,7 +43,7 @@ test('encodes old messages and the rest of a compacted batch again, and keeps tr
     return `${batch.compressionType} ${copies} ${JSON.stringify([writeContext.ranges.map(({ offset, length }) => [offset, length]), sourceOffset])}`;
   });
   assert.deepEqual(described, [
-    'lz4 4@4,5@5,8@8 [[[4,2],[8,1]],{"offset":8}]',
-    'none 10@-1,11@-1 [[[10,2]],{"offset":11}]',
+    'lz4 4@4,5@5,8@8 [[[4,2],[8,1]],{"offset":8,"lastOffset":8,"lastTimestamp":8}]',
+    'none 10@-1,11@-1 [[[10,2]],{"offset":11,"lastOffset":11,"lastTimestamp":-1}]',
   ]);
 });
