@@ -260,7 +260,7 @@ test('the status names a topic that ACLs now hide, and a copy with too many part
   const [a, b] = await Promise.all([startSide(t, { topics: ['t', 'hidden'], config }), startSide(t)]);
   const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers, {
     ...EACH_SECOND,
-    'offset.flush.interval.ms': '100',
+    'B.offset.flush.interval.ms': '100',
   });
   const shows = (pattern: RegExp) =>
     eventually(async () => assert.match((await readStatus({ properties }))[0]!.problems.join(), pattern));
@@ -312,7 +312,7 @@ test('with a flow in each direction, the first failover translates the offsets i
 test('a failover is refused if a transform routes the records to another topic', async (t) => {
   const router = { type: 'org.apache.kafka.connect.transforms.RegexRouter', regex: 'A.t', replacement: 'other' };
   const settings = Object.entries(router).map(([name, value]) => [`A->B.transforms.r.${name}`, value]);
-  const more = { 'A->B.transforms': 'r', 'offset.flush.interval.ms': '100', ...Object.fromEntries(settings) };
+  const more = { 'A->B.transforms': 'r', 'B.offset.flush.interval.ms': '100', ...Object.fromEntries(settings) };
   const { a, b, properties, problems, start } = await setUp(t, more);
   await b.admin.createTopics({ name: 'other' });
   await produce(a, 't', numbers(0, 3));
