@@ -171,10 +171,7 @@ test('drops a response to an earlier value of a join by foreign key', async () =
   await using driver = new TestDriver(app);
   await driver.send(b, { key: 'f', value: 'y' });
   await driver.send(a, { key: 'k', value: 'f' });
-  assert.deepEqual(
-    [pairsOf(driver.read(out)), driver.events.map(({ reason }) => reason)],
-    [['k f2+y'], ['superseded']],
-  );
+  assert.deepEqual([pairsOf(driver.read(out)), driver.events], [['k f2+y'], []]);
 });
 
 test('regroups an aggregate whose function changes its array, and the count never dips', async () => {

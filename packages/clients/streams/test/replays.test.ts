@@ -99,7 +99,7 @@ for (const kind of ['join', 'leftJoin'] as const)
         const right = left && (tables.b.get(foreignKey(left) ?? '') ?? null);
         return left === null || (right === null && kind === 'join') ? [] : [[key, `${left}+${right}`] as const];
       });
-      assert.deepEqual(finish(run), new Map(expected), seed);
+      assert.deepEqual([finish(run), run.events], [new Map(expected), []], seed);
     }));
 
 test('drops no record behind a repartition because of one outlier that a filter has removed', () =>

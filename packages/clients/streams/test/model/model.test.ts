@@ -59,9 +59,8 @@ function check(seed: number): string[] {
         .map(({ key, value }) => [key, value]),
     ),
   );
-  const dropped = run.events.find(({ reason }) => reason !== 'superseded');
   const problems = [
-    dropped?.message,
+    run.events[0]?.message,
     compare('stream', sorted(run.read('stream').map(decode)), sorted(expected.stream)),
     compare('table', [...table].map(String).sort(), [...expected.table].map(String).sort()),
   ].filter(Boolean);

@@ -58,7 +58,6 @@ export function subscribe(spec: ForeignKeyJoinSpec, isVersioned: boolean): Opera
       const was = old === null ? null : (spec.foreignKeyOf(old, key) ?? null);
       const is = value === null ? null : (spec.foreignKeyOf(value, key) ?? null);
       if (is === null && !spec.isLeft) {
-        if (value !== null) node.drop('null-key', record, 'its foreign key is null');
         if (was !== null) send(was, Instruction.deleteAndRespond);
         return;
       }
@@ -177,12 +176,8 @@ export function resolveResponse(spec: ForeignKeyJoinSpec, requestSink: Operator)
         return node.forward(createRecord(record.key, null, record.timestamp, record.headers));
       if (!isCurrent && left !== undefined && (retracts || left.bytes === undefined))
         subscribeAgain(record, left.value);
-      if (!isCurrent)
-        return node.drop(
-          'superseded',
-          record,
-          'it responds to an earlier value of its key, and a later response follows',
-        );
+      // Nothing is lost, because the response to the later value follows.
+      if (!isCurrent) return;
 
       const exists = left !== undefined && (value !== null || spec.isLeft);
       node.forward(

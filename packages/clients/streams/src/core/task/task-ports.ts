@@ -61,7 +61,7 @@ export interface RecordMetadata {
  * - `null-key`, `null-value`: its key or value is null.
  * - `late`: its window had closed.
  * - `expired`: it is older than a store's retention.
- * - `superseded`: a join already has a newer value for its key.
+ * - `superseded`: it updates a table with a history, and a join or `groupBy` already has a later version of its key.
  * - `invalid-timestamp`: its timestamp is invalid.
  * - `error`: the error handler skipped it.
  */
