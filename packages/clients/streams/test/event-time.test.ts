@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Serde, text } from '@skarab/client';
+import { Kafka, type Serde, text } from '@skarab/client';
 import { eventually } from '../../../../tests/harness/eventually.ts';
 import { IdleRule } from '../src/core/task/idle-rule.ts';
 import { long, TestDriver, type Topology, topic, type Windows } from '../src/index.ts';
@@ -202,4 +202,27 @@ test('closes an application that is between two polls of the upstream progress',
   const { streams } = await start(app, { commitIntervalMs: 1000 });
   await streams.close();
   assert.deepEqual(streams.tasks(), []);
+});
+
+test('holds the watermark for a partition that is added to a running input, until its task has caught up', async (t) => {
+  const { broker, start, untilLatest } = await sceneOf(t, { a: 1, out: 1 });
+  const app = finals(
+    (app) => app.stream(a).selectKey(String).repartition({ name: 'r', key: text, partitions: 1 }) as never,
+    { size: 10 },
+  );
+  const write = (partition: number, ...timestamps: number[]) =>
+    broker.produce(
+      'a',
+      timestamps.map((timestamp) => ({ key: 'k', value: 'x', partition, timestamp })),
+    );
+  const { events } = await start(app, { groupProtocol: 'classic' });
+  await write(0, 1, 11);
+  await untilLatest('out', { 'x@0': 'x@0 1' });
+
+  await using admin = new Kafka({ bootstrapServers: broker.bootstrapServers }).admin();
+  await admin.createPartitions({ topic: 'a', total: 2 });
+  await write(1, 12, 21);
+  await write(0, 22);
+  await untilLatest('out', { 'x@0': 'x@0 1', 'x@10': 'x@10 2' });
+  assert.ok(!events.some(({ type }) => type === 'dropped'));
 });

@@ -1,6 +1,8 @@
 /** Tells the running tasks how far the writers of their repartition topics have come; see `UpstreamProgress`. */
 import { KafkaError, sleep } from '@skarab/base';
+import type { TopicPartition } from '@skarab/client';
 import { nameOf } from '@skarab/client/internal';
+import { metadataApi, newMetadataRequest, newMetadataRequestTopic } from '@skarab/protocol';
 import { UpstreamProgress } from '../core/runtime/upstream-progress.ts';
 import type { UpstreamReport } from '../core/task/task-ports.ts';
 import type { MemberDependencies } from './member-dependencies.ts';
@@ -72,7 +74,10 @@ export class UpstreamWatcher {
 
     const limits = { timeoutMs: TIMEOUT_MS, signal };
     const committed = await group.lastCommitted(places, limits);
-    const ends = await inputs.reader.offsetsAt('latest', places, limits, 'read_uncommitted');
+    const [ends] = await Promise.all([
+      inputs.reader.offsetsAt('latest', places, limits, 'read_uncommitted'),
+      this.#checkPartitions(topics, places),
+    ]);
     const partitions = places.map((place, index) => ({
       ...place,
       committed: committed.get(nameOf(place)),
@@ -81,6 +86,26 @@ export class UpstreamWatcher {
     const byTopic = Map.groupBy(partitions, ({ topic }) => topic);
     if (byTopic.size < topics.length) throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', 'an input topic is missing');
     return this.#progress.update(context.clock.monotonicMs(), repartitions, (topic) => byTopic.get(topic)!);
+  }
+
+  /**
+   * Makes sure that no partition was added before the committed offsets were read. A producer may write to it at once,
+   * while the group takes seconds to give it a task, and the watermark must wait for those records.
+   *
+   * @throws KafkaError if the topics have other partitions than `places`, which the next poll then includes.
+   */
+  async #checkPartitions(topics: readonly string[], places: readonly TopicPartition[]): Promise<void> {
+    const { cluster } = this.#dependencies.inputs.reader.context;
+    const request = newMetadataRequest({
+      topics: topics.map((name) => newMetadataRequestTopic({ name })),
+      allowAutoTopicCreation: false,
+    });
+    const response = await cluster.sendToAny(metadataApi, request, TIMEOUT_MS);
+    const known = Map.groupBy(places, ({ topic }) => topic);
+    const grown = response.topics.find(({ name, partitions }) => partitions.length > (known.get(name!)?.length ?? 0));
+    if (grown === undefined) return;
+    await cluster.refreshMetadata();
+    throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `${grown.name} has new partitions`);
   }
 
   #reportStall(topic: string, watermarkMs: number): void {
