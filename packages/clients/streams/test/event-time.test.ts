@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Kafka, type Serde, text } from '@skarab/client';
+import { type Serde, text } from '@skarab/client';
 import { eventually } from '../../../../tests/harness/eventually.ts';
+import { readCommitMetadata, WATERMARK } from '../src/core/formats/commit-metadata.ts';
 import { IdleRule } from '../src/core/task/idle-rule.ts';
 import { long, TestDriver, type Topology, topic, type Windows } from '../src/index.ts';
 import { sceneOf, textTopic } from './running-scene.ts';
@@ -205,7 +206,7 @@ test('closes an application that is between two polls of the upstream progress',
 });
 
 test('holds the watermark for a partition that is added to a running input, until its task has caught up', async (t) => {
-  const { broker, start, untilLatest } = await sceneOf(t, { a: 1, out: 1 });
+  const { admin, broker, start, untilLatest } = await sceneOf(t, { a: 1, out: 1 });
   const app = finals(
     (app) => app.stream(a).selectKey(String).repartition({ name: 'r', key: text, partitions: 1 }) as never,
     { size: 10 },
@@ -219,10 +220,46 @@ test('holds the watermark for a partition that is added to a running input, unti
   await write(0, 1, 11);
   await untilLatest('out', { 'x@0': 'x@0 1' });
 
-  await using admin = new Kafka({ bootstrapServers: broker.bootstrapServers }).admin();
   await admin.createPartitions({ topic: 'a', total: 2 });
   await write(1, 12, 21);
   await write(0, 22);
   await untilLatest('out', { 'x@0': 'x@0 1', 'x@10': 'x@10 2' });
   assert.ok(!events.some(({ type }) => type === 'dropped'));
+});
+
+test('lets a watermark pass the clock only after many records in a row, and reports that', () => {
+  const host = new Host(
+    finals((app) => app.stream(a).selectKey(String) as never, { size: 10 }),
+    { partitionIdleMs: 100 },
+  );
+  const watermarkAt = (nowMs: number, ...timestamps: number[]) => {
+    host.add('a', ...timestamps.map((timestamp) => ['k', 'x', timestamp] as const));
+    host.run(nowMs);
+    return new Map(readCommitMetadata(host.commit(nowMs)[0]!.metadata).times).get(WATERMARK);
+  };
+
+  assert.equal(watermarkAt(1000, 500, 900_000, 900_001, 600), 600);
+  assert.equal(host.events.length, 1);
+  assert.equal(watermarkAt(1000, 900_002), 900, 'the newest record counts only up to the clock');
+  assert.deepEqual([host.task.deadlineMs, watermarkAt(2000)], [2000, 1900]);
+  assert.equal(watermarkAt(2000, ...Array.from({ length: 99 }, () => 900_003)), 900_003);
+  assert.deepEqual(
+    host.events.map(({ type }) => type),
+    ['future-timestamp', 'future-timestamp'],
+  );
+});
+
+test('shows the watermark and the stream times in the metrics', async (t) => {
+  const { broker, start } = await sceneOf(t, { a: 2, out: 1 });
+  const { streams } = await start(finals((app) => app.stream(a) as never, { size: 10 }));
+  const times = () =>
+    ['watermark.min', 'stream.time.min', 'stream.time.max'].map(
+      (suffix) => streams.metrics().find(({ name }) => name.endsWith(`.task.${suffix}`))?.value,
+    );
+  assert.ok(!times().some(Number.isFinite));
+  await broker.produce(
+    'a',
+    [0, 1].map((partition) => ({ key: 'k', value: 'x', partition, timestamp: 10 + partition })),
+  );
+  await eventually(() => assert.deepEqual(times(), [10, 10, 11]));
 });

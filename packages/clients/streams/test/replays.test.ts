@@ -118,7 +118,7 @@ test('drops no record behind a repartition because of one outlier that a filter 
       if (time === 20) append(run, ['a', '0', 'outlier', run.nowMs + 1_800_000]);
     }
     finish(run);
-    assert.deepEqual(run.events, [], seed);
+    assert.deepEqual(new Set(run.events.map(({ type }) => type)), new Set(['future-timestamp']), seed);
   }));
 
 test('drops no record of a backfill because a table that it looks up has recent rows', () =>

@@ -270,6 +270,15 @@ export class Member {
     metrics.gauge('thread.restoring.tasks', () => tasks().filter(({ phase }) => phase === 'restoring').length);
     metrics.gauge('thread.standby.tasks', () => tasks().filter(({ id }) => id.role === 'standby').length);
     metrics.gauge('task.records.lag', () => tasks().reduce((sum, { run }) => sum + (run?.lag ?? 0), 0));
+    const timeGauge = (name: string, field: 'ms' | 'watermarkMs', pick: (a: number, b: number) => number): void =>
+      metrics.gauge(name, () => {
+        const times = tasks().flatMap(({ run }) => run?.eventTimes.map((time) => time[field]) ?? []);
+        const known = times.filter((timeMs) => timeMs >= 0);
+        return known.reduce((a, b) => pick(a, b), known[0] ?? Number.NaN);
+      });
+    timeGauge('task.watermark.min', 'watermarkMs', Math.min);
+    timeGauge('task.stream.time.min', 'ms', Math.min);
+    timeGauge('task.stream.time.max', 'ms', Math.max);
     metrics.gauge('task.restore.remaining.records', () =>
       changelogReader.progress.reduce((sum, { offset, endOffset }) => sum + endOffset - offset, 0),
     );

@@ -97,6 +97,10 @@ export class TaskRun {
     return this.#task.hasPendingWork;
   }
 
+  get eventTimes(): Task['eventTimes'] {
+    return this.#task.eventTimes;
+  }
+
   get timedInputs(): readonly string[] {
     return this.#task.timedInputs;
   }

@@ -82,6 +82,11 @@ export class EventTime {
     return this.#time.ms;
   }
 
+  /** The watermark at the last advance, or -1. */
+  get watermarkMs(): number {
+    return this.#watermarkMs;
+  }
+
   /** The time up to which the operator's stores may expire entries. */
   get limitMs(): number {
     return this.lineage.waits === 'never' ? NEVER : Math.max(this.#watermarkMs, this.#time.ms);

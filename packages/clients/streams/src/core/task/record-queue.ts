@@ -2,17 +2,14 @@ import type { HeaderSource, Serde, SerdeContext } from '@skarab/client';
 import type { SerdeTraits } from '../formats/serdes.ts';
 import type { Source } from '../topology/graph-node.ts';
 import { createInputKeyCheck, type KeyCheck } from './input-key-check.ts';
-import { PartitionTime } from './partition-time.ts';
+import { MAX_STEP_MS, PartitionTime, RECORDS_TO_PASS_CLOCK } from './partition-time.ts';
 import type { ProcessorNode } from './processor-node.ts';
 import { createRecord, NO_HEADERS, type RecordContext, type StreamRecord } from './stream-record.ts';
 import type { TaskContext } from './task-context.ts';
 import type { Header, InputRecord } from './task-ports.ts';
 import type { UpstreamWatermark } from './upstream-watermark.ts';
 
-/**
- * A `future-timestamp` event is reported if a record's timestamp is more than this far ahead of both the wall clock and
- * the partition time. The value matches the broker's default limit for future timestamps.
- */
+/** The broker's default limit for timestamps that are ahead of the clock. */
 const MAX_AHEAD_MS = 3_600_000;
 
 /** Whether a timestamp must come from a wrong clock. The test driver's clock says nothing about that. */
@@ -66,8 +63,9 @@ export class RecordQueue implements HeaderSource {
 
   /** The partition time. A jump counts unconfirmed only if no record is known to follow it. */
   get eventTimeMs(): number {
-    const { confirmedMs, jumpMs } = this.time;
-    return this.length > 0 || (this.lag ?? 0) > 0 ? confirmedMs : Math.max(confirmedMs, jumpMs);
+    if (this.length > 0 || (this.lag ?? 0) > 0) return this.time.confirmedMs;
+    const { nowMs, settings } = this.#node.task;
+    return this.time.atEnd(Math.floor(nowMs) - settings.partitionIdleMs);
   }
 
   add(records: readonly InputRecord[]): void {
@@ -106,20 +104,30 @@ export class RecordQueue implements HeaderSource {
   /** Sends the record that `peek` has returned through the topology. */
   processHead(): void {
     const record = this.#head!;
-    const { task, name, forward } = this.#node;
+    const { task, forward } = this.#node;
     task.recordContext = this.#recordContext!;
     this.#remove();
-    const { timestamp } = record;
-    if (timestamp > this.timeMs) {
-      if (timestamp - MAX_AHEAD_MS > Math.max(task.nowMs, this.timeMs)) {
-        const message = `a record of ${this.topic} is ${timestamp - task.nowMs} ms ahead of the clock; it can close all earlier windows, whose records are then late`;
-        task.report('future-timestamp', name, undefined, timestamp, message);
-      }
-      this.timeMs = timestamp;
-    }
-    if (!isFarAhead(task, timestamp)) this.time.observe(timestamp);
+    this.#observe(record.timestamp);
     if (task.trace === undefined) forward(record);
     else task.trace(task.recordContext.record!, () => forward(record));
+  }
+
+  #observe(timestamp: number): void {
+    const { task } = this.#node;
+    const { nowMs, settings } = task;
+    if (timestamp > this.timeMs) {
+      if (timestamp - (settings.isSequential ? MAX_AHEAD_MS : MAX_STEP_MS) > Math.max(nowMs, this.timeMs))
+        this.#reportFuture(timestamp, 'it can close all earlier windows, whose records are then late');
+      this.timeMs = timestamp;
+    }
+    if (!isFarAhead(task, timestamp) && this.time.observe(timestamp, settings.isSequential ? timestamp : nowMs))
+      this.#reportFuture(timestamp, `after ${RECORDS_TO_PASS_CLOCK} such records in a row, the watermark follows them`);
+  }
+
+  #reportFuture(timestamp: number, effect: string): void {
+    const { task, name } = this.#node;
+    const message = `a record of ${this.topic} is ${timestamp - task.nowMs} ms ahead of the clock; ${effect}`;
+    task.report('future-timestamp', name, undefined, timestamp, message);
   }
 
   #remove(): void {
@@ -168,7 +176,7 @@ export class RecordQueue implements HeaderSource {
 
     // A tombstone has no value to take a time from. In a backfill, Kafka's timestamp would be far ahead of the rows.
     if (role === 'table' && (value === null || key === null))
-      return Math.max(this.time.confirmedMs, this.time.jumpMs, 0);
+      return Math.max(this.time.atEnd(Number.POSITIVE_INFINITY), 0);
     const extracted = extractor(value, key, timestamp);
     if (extracted !== null && Number.isSafeInteger(Math.floor(extracted))) return Math.floor(extracted);
     throw new RangeError(`the option timestamp must return milliseconds since the epoch, but returned ${extracted}`);

@@ -9,6 +9,8 @@ import type { TaskOffset } from './task-ports.ts';
 import { UpstreamWatermark } from './upstream-watermark.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;
+/** The interval at which a watermark follows the clock towards a last record from the future. */
+const FUTURE_TICK_MS = 1000;
 
 /** The input queues of a task. They yield their records in the order of time, and say how far event time has come. */
 export class TaskInputs implements StageInput {
@@ -35,6 +37,7 @@ export class TaskInputs implements StageInput {
   #starvedMs = -1;
   /** The lowest watermark of the repartition topics at the last `measure`, with the idle rule applied. */
   #assumedMs = -1;
+  #futureDeadlineMs = NEVER;
   /** Whether a record was taken since the last `measure`. */
   hasMoved = false;
 
@@ -83,9 +86,10 @@ export class TaskInputs implements StageInput {
     return this.queues.every(({ lag, upstream }) => lag !== undefined && upstream?.isKnown !== false);
   }
 
-  /** The wall-clock time at which an idle input may stop holding back the others. */
+  /** The wall-clock time at which a watermark may advance without a record, as when an input becomes idle. */
   get idleDeadlineMs(): number {
-    return this.queues.length > 1 ? Math.min(this.#idleRule.deadlineMs, this.#timed?.rule.deadlineMs ?? NEVER) : NEVER;
+    if (this.queues.length === 1) return this.#futureDeadlineMs;
+    return Math.min(this.#futureDeadlineMs, this.#idleRule.deadlineMs, this.#timed?.rule.deadlineMs ?? NEVER);
   }
 
   /** Applies the reports of upstream tasks whose records are processed. Returns true if anything has changed. */
@@ -103,6 +107,8 @@ export class TaskInputs implements StageInput {
   measure(nowMs: number): Progress {
     const { queues } = this;
     this.hasMoved = false;
+    const followsClock = queues.some(({ time, eventTimeMs }) => time.futureMs > eventTimeMs);
+    this.#futureDeadlineMs = followsClock ? nowMs + FUTURE_TICK_MS : NEVER;
     const isEmpty = ({ length, lag }: RecordQueue): boolean => length === 0 && lag === 0;
     const inputs = queues.map((queue) => ({
       name: queue.topic,

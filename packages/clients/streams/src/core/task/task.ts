@@ -131,6 +131,11 @@ export class Task {
     return this.#last.input.barrier.inputs.find((input) => input.topic === topic)?.offset ?? -1;
   }
 
+  /** The stream times and watermarks of the steps that use event time. Each is -1 until it is known. */
+  get eventTimes(): readonly Pick<EventTime, 'ms' | 'watermarkMs'>[] {
+    return this.#times;
+  }
+
   /** Makes the task take no further input, so that `process` only finishes what it has begun. */
   stopInput(): void {
     this.#takesInput = false;
