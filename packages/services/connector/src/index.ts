@@ -27,6 +27,7 @@ export {
   type SourceTask,
   type SourceTaskContext,
   type SourceTransaction,
+  type TopicState,
   type TransactionEnd,
 } from './contract/source.ts';
 export {
@@ -50,6 +51,7 @@ export type {
   Header,
   LogPosition,
   PartitionOffset,
+  RecordOrigin,
   SinkRecord,
   SourceKey,
   SourcePosition,

@@ -12,8 +12,14 @@ const TABLES =
   'create table t (id int primary key, v text); create table u (id int primary key); insert into t values (1)';
 const FILTERED = { 'publication.autocreate.mode': 'filtered' };
 const LARGE = `(select string_agg(md5(i::text), '') from generate_series(1, 300) i)`;
+const TRUNCATES = { 'skipped.operations': 'none' };
 const LOADED = 'create table p2 (like p including all); insert into p2 values (50)';
 const ATTACH = 'alter table p attach partition p2 for values from (50) to (60)';
+const hidden = (table: string): string[] => [
+  `alter table ${table} set unlogged`,
+  `update ${table} set n = 2`,
+  `alter table ${table} set logged`,
+];
 const stallOf = (source: TestSource, cause: string): string => source.run.stalls.get(cause)?.reason ?? '';
 
 async function checkEnvironment(t: TestContext, postgres: Postgres): Promise<void> {
@@ -123,12 +129,28 @@ async function checkEnvironment(t: TestContext, postgres: Postgres): Promise<voi
     assert.deepEqual([...source.run.stalls], []);
   });
 
-  for (const [statements, gap] of [
+  for (const [statements, gap, settings] of [
     [['alter table t alter v type varchar(9), add w int default 1', 'vacuum full t', 'vacuum full p'], undefined],
-    [[`alter type e add value 'z' before 'a'`, 'truncate t; insert into t values (2)'], undefined],
+    [[`alter type e add value 'z' before 'a'`, 'truncate t, p; insert into t values (2)'], undefined, TRUNCATES],
+    [
+      ['truncate t; insert into t values (2); create index on t (n); alter table t add check (n > 0)'],
+      undefined,
+      TRUNCATES,
+    ],
+    [['alter table t add g int generated always as (n) stored'], undefined],
+    [['truncate t', 'drop table p1'], undefined, { 'skipped.operations': 't' }],
+    [['truncate t'], /public.t is incomplete, because the table was truncated/],
+    [['truncate p1'], /public.p .* was truncated/, TRUNCATES],
+    [['alter table p detach partition p1'], /public.p .* has lost a partition/, TRUNCATES],
+    [['drop table p1'], /has lost a partition/],
+    [['truncate t; insert into t values (2)', ...hidden('t')], /was rewritten/, TRUNCATES],
+    [[...hidden('t'), 'alter table t add w int'], /was rewritten/],
+    [hidden('p1'), /public.p .* was rewritten/],
+    [['alter table t drop n, drop v', 'alter table t add w int'], undefined],
+    [['alter table t drop n, drop v', 'alter table t add n int'], /a new column with the name of a former one/],
     [['alter table t alter n type int using n * 100'], /public.t is incomplete, because the table was rewritten/],
     [['alter table p alter n type bigint using n * 1000'], /public.p is incomplete/],
-    [['alter table t set unlogged', 'update t set n = 2', 'alter table t set logged'], /was rewritten/],
+    [hidden('t'), /was rewritten/],
     [[`alter type e rename value 'a' to 'b'`], /label was renamed/],
     [['create table p2 partition of p for values from (50) to (60); insert into p values (50)'], undefined],
     [[LOADED, ATTACH], /public.p is incomplete, because the table got a partition/],
@@ -142,22 +164,34 @@ async function checkEnvironment(t: TestContext, postgres: Postgres): Promise<voi
         await using source = await create(
           `create type e as enum ('a'); create table t (id int primary key, n int, v varchar(5), es e[]);
         create table p (id int primary key, n int) partition by range (id); create table p1 partition of p default;
+        create table p3 partition of p for values from (10) to (20); create table p4 partition of p for values from (20) to (30);
         insert into t values (1, 1); insert into p values (1, 1)`,
-          { 'table.exclude.list': 'public.p[12]', 'publish.via.partition.root': 'true' },
+          { 'table.exclude.list': 'public.p[1-4]', 'publish.via.partition.root': 'true', ...settings },
         );
         await (await source.start()).take(2);
         await source.stop();
         await source.query(...statements);
         await source.start();
-        // The task decides at the second check after the stream has passed the statements, and each marker takes one.
-        for (const marker of [10, 11]) {
-          await source.query(`insert into p values (${marker}); create table keyless${marker} (n int)`);
-          await source.takeUntil((event) => brief(event) === `c ${marker}`);
-          await until(() => stallOf(source, 'replica_identity').includes(`keyless${marker}`));
-        }
+        await source.query('insert into p values (10)');
+        await source.takeUntil((event) => brief(event) === 'c 10');
         assert.match(stallOf(source, 'gap'), gap ?? /^$/);
+        await source.stop();
+        await source.query(`select pg_drop_replication_slot('${source.name}')`);
       },
     );
+
+  for (const [change, gap] of [
+    [{ topicId: 'second' }, /in a topic that was deleted/],
+    [{ partitionCount: 2 }, /a topic that got more partitions/],
+    [{ clusterId: 'other', topicId: 'second' }, /^$/],
+  ] as const)
+    await t.test(`after a stop, a topic with ${JSON.stringify(change)} is reported as ${gap}`, async () => {
+      await using source = await create(TABLES);
+      await (await source.start()).take(1);
+      await source.stop();
+      Object.assign(source.topic, change);
+      assert.match(stallOf(await source.start(), 'gap'), gap);
+    });
 
   await t.test(
     'the sink fails for a column that was dropped and added again, until it is dropped there too',

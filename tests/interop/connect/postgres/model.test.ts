@@ -1,5 +1,6 @@
 /**
- * Random DML and DDL, publication changes, recreated topics, lock waits and kills, through Avro into the sink.
+ * Random DML and DDL, publication changes, recreated and grown topics, lock waits and kills, through Avro into the
+ * sink.
  *
  * The table `steady` meets only what a pipeline must survive, and its copy must end up equal. The table `rough` also
  * meets what can lose changes. Its copy must be equal, or a status must name the table.
@@ -99,6 +100,7 @@ class TableModel {
       () => `alter table ${t} alter day type timestamp; update ${t} set day = '2026-03-04 13:14:15' where id < 9`,
       () => `alter table ${t} alter n type bigint; update ${t} set n = 5e9 where id < 9`,
       () => `truncate ${t}; insert into ${t} (id) values (1)`,
+      () => `alter table ${t} alter n type bigint using n + 1; commit; alter table ${t} add ${c} int`,
       () => rename(),
       () => `alter table ${t} drop n; alter table ${t} add n int default 9`,
       replace,
@@ -165,7 +167,9 @@ async function run(t: TestContext, seed: number): Promise<void> {
     const statuses = await Promise.all(
       ['shop', 'copy'].map((name) => worker!.rest.call('GET', `/connectors/${name}/status`)),
     );
-    return statuses.map(({ tasks: [task] }) => (task?.state === 'FAILED' ? task.trace : '')).join('\n');
+    return statuses
+      .map(({ tasks: [task] }) => (task?.state === 'FAILED' || /is incomplete/.test(task?.trace) ? task.trace : ''))
+      .join('\n');
   };
   for (const table of TABLES) await until(() => isEqual(table), 'the snapshot has been copied');
 
@@ -199,8 +203,11 @@ async function run(t: TestContext, seed: number): Promise<void> {
     // Let the pipeline catch up at times, so that it meets both a current and a newer catalog.
     if (step % 40 >= 25 && step % 4 === 0) await settle('steady', false);
 
-    if (dangers.includes(step) && random.int(6) > 0) await execute(models[1]!.endanger());
-    else if (dangers.includes(step)) {
+    if (dangers.includes(step) && random.int(4) > 0) await execute(models[1]!.endanger());
+    else if (dangers.includes(step) && random.int(2) > 0) {
+      history.push('add partitions');
+      await admin.createPartitions({ topic: topics[1]!, total: 2 + Number(step === Math.max(...dangers)) });
+    } else if (dangers.includes(step)) {
       history.push('recreate the topic');
       await admin.deleteTopics(topics[1]!);
       await admin.ensureTopic({ name: topics[1]!, partitions: 1 });

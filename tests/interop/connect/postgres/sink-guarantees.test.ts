@@ -1,7 +1,15 @@
 /** The sink applies each record exactly once, and stores each value unchanged or not at all. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Decimal, type Properties, RetriableError, type Schema, SinkRun, schemaOf } from '@skarab/connector';
+import {
+  Decimal,
+  type LogPosition,
+  type Properties,
+  RetriableError,
+  type Schema,
+  SinkRun,
+  schemaOf,
+} from '@skarab/connector';
 import { until } from '../../../harness/eventually.ts';
 import { startPostgres } from '../../../harness/postgres/postgres.ts';
 import { eventsOf, propertiesOf, sink } from './sink-runs.ts';
@@ -88,7 +96,13 @@ test('the guarantees of the PostgreSQL sink', async (t) => {
         `insert into skarab_sink_offsets (connector, cluster_id, topic, partition, next_offset) values ('moved', 'other', 'shop.moved', 0, 9)`,
       );
 
-      await using second = await start('moved', APPENDS);
+      const startAt = (committed: LogPosition): Promise<SinkRun> =>
+        SinkRun.start(sink, propertiesOf(postgres, { name: 'moved', ...APPENDS }), { committed: [committed] });
+      // If a task has committed the group's offset, the database has lost the rows before it.
+      await using rewound = await startAt({ ...partition, offset: 5, leaderEpoch: 0 });
+      assert.partialDeepStrictEqual(await rewound.assign([partition]), [{ offset: 1 }]);
+
+      await using second = await startAt({ ...partition, offset: 5 });
       assert.deepEqual(await second.assign([partition]), []);
       await second.put([0, 5].map((id) => ({ ...event('c', id, {}), offset: id })));
       assert.deepEqual(await idsOf('shop_moved'), [0, 5]);

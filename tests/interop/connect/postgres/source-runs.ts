@@ -29,6 +29,8 @@ export class TestSource {
     error: (_, message) => void this.warnings.push(message),
   };
   offsets: NonNullable<SourceRunOptions['offsets']> = [];
+  /** What the task is told about each of its topics. */
+  topic = { clusterId: 'test', topicId: 'first', partitionCount: 1 };
   readonly #settings: Readonly<Record<string, string>>;
   #run: SourceRun | undefined;
 
@@ -69,6 +71,7 @@ export class TestSource {
       offsets: this.offsets,
       logger: this.logger,
       kafka: (properties) => Kafka.fromProperties(properties),
+      describeTopic: (name) => ({ ...this.topic, name }),
       isExactlyOnce,
     });
     return this;

@@ -8,6 +8,7 @@ import { type ConsumerOptions, EARLIEST } from '../consumer/consumer-config.ts';
 import { PartitionReader } from '../consumer/partition-reader.ts';
 import type { AssignedPartition } from '../core/consumer/assigned-partition.ts';
 import type { TopicPartition } from '../core/consumer/assignment.ts';
+import type { LastRecord } from '../core/consumer/last-record.ts';
 
 /** The batches of one partition in one response. */
 export interface FetchedBatches extends TopicPartition {
@@ -44,8 +45,11 @@ export interface FetchedBatches extends TopicPartition {
  * seeks.
  */
 export interface Discontinuity extends TopicPartition {
-  /** `truncated` means that an unclean leader election has removed the records from offset `truncatedTo` onward. */
-  readonly kind: 'outOfRange' | 'recreated' | 'truncated';
+  /**
+   * `truncated` means that an unclean leader election has removed the records from offset `truncatedTo` onward.
+   * `replaced` means that the log has a newer record at the offset of the last one, as after a restore from a backup.
+   */
+  readonly kind: 'outOfRange' | 'recreated' | 'truncated' | 'replaced';
   /** The reader's position, which is no longer in the log. */
   readonly offset: number;
   readonly truncatedTo?: number;
@@ -90,6 +94,7 @@ export class BatchReader implements AsyncDisposable {
       onOutOfRange: (partition) => this.#halt(partition, { kind: 'outOfRange' }),
       onRecreated: (partition) => this.#halt(partition, { kind: 'recreated' }),
       onTruncated: (partition, to) => this.#halt(partition, { kind: 'truncated', truncatedTo: to.offset }),
+      onReplaced: (partition) => this.#halt(partition, { kind: 'replaced' }),
       onStepped: () => this.#signalChange(),
     });
   }
@@ -97,10 +102,10 @@ export class BatchReader implements AsyncDisposable {
   /**
    * Starts reading a partition at an offset. If you pass the ID that the topic had when the offset was obtained, the
    * reader notices when the topic has been recreated. With the leader epoch of the record before the offset, it notices
-   * a truncation (KIP-320).
+   * a truncation (KIP-320), and with `lastRecord` a restore from a backup.
    */
-  seek(partition: TopicPartition, offset: number, topicId?: Uuid, leaderEpoch?: number): void {
-    this.#reader.seek(partition, offset, topicId, leaderEpoch).hasFailed = false;
+  seek(partition: TopicPartition, offset: number, topicId?: Uuid, leaderEpoch?: number, lastRecord?: LastRecord): void {
+    this.#reader.seek(partition, offset, topicId, leaderEpoch, lastRecord).hasFailed = false;
   }
 
   /** Discards the buffered batches of a partition, and stops fetching it until the next `seek`. */

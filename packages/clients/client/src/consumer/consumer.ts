@@ -8,6 +8,7 @@ import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import { ConsumerRecord } from '../core/consumer/consumer-record.ts';
 import type { Position } from '../core/consumer/fetched-records.ts';
 import type { ClassicGeneration } from '../core/consumer/group-member.ts';
+import type { LastRecord } from '../core/consumer/last-record.ts';
 import type { Stall } from '../core/consumer/stall-watch.ts';
 import type { GroupMetadata, OffsetToCommit } from '../producer/transaction.ts';
 import { checkNames } from '../settings/option-names.ts';
@@ -157,15 +158,16 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Seeks to a position that was stored outside of Kafka. The next fetch checks its topic ID and leader epoch, and so
-   * detects a topic that was recreated or truncated since then.
+   * Seeks to a position that was stored outside of Kafka. The next fetch checks its topic ID, leader epoch and last
+   * record, and so detects a topic that was recreated, truncated or restored since then.
    * @internal
    */
-  resumeAt(stored: OffsetToCommit & { readonly topicId?: string | undefined }): void {
-    checkInteger('offset', stored.offset);
-    const partition = this.#chosen([stored])[0]!;
-    partition.seek({ offset: stored.offset, epoch: stored.leaderEpoch ?? -1 });
-    partition.topicId = stored.topicId as Uuid | undefined;
+  resumeAt(
+    stored: OffsetToCommit & { readonly topicId?: string | undefined; readonly lastRecord?: LastRecord | undefined },
+  ): void {
+    const { offset, leaderEpoch: epoch = -1, topicId, lastRecord } = stored;
+    checkInteger('offset', offset);
+    this.#chosen([stored])[0]!.resume({ offset, epoch }, topicId as Uuid | undefined, lastRecord);
     this.#supply.onChanged();
   }
 

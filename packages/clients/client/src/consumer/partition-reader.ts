@@ -10,6 +10,7 @@ import { KeepAlive } from '../cluster/keep-alive.ts';
 import { AssignedPartition } from '../core/consumer/assigned-partition.ts';
 import { Assignment, nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import { type FetchEvents, Fetcher } from '../core/consumer/fetcher.ts';
+import type { LastRecord } from '../core/consumer/last-record.ts';
 import { bytes } from '../serde/serdes.ts';
 import type { ConsumerSettings } from '../settings/consumer-settings.ts';
 import { ConsumeLoop } from './consume-loop.ts';
@@ -53,15 +54,20 @@ export class PartitionReader {
   /**
    * Starts reading a partition at an offset. If you pass the ID that the topic had when the offset was obtained, the
    * reader notices when the topic has been recreated. With the leader epoch of the record before the offset, it notices
-   * a truncation.
+   * a truncation, and with `lastRecord` a restore from a backup.
    */
-  seek({ topic, partition }: TopicPartition, offset: number, topicId?: Uuid, leaderEpoch = -1): AssignedPartition {
+  seek(
+    { topic, partition }: TopicPartition,
+    offset: number,
+    topicId?: Uuid,
+    leaderEpoch = -1,
+    lastRecord?: LastRecord,
+  ): AssignedPartition {
     const context = { topic, isKey: false };
     const source = { topic, partition, key: bytes, value: bytes, keyContext: context, valueContext: context };
     const assigned = this.assignment.get(source) ?? new AssignedPartition(source);
     this.assignment.add(assigned);
-    assigned.seek({ offset, epoch: leaderEpoch });
-    assigned.topicId = topicId;
+    assigned.resume({ offset, epoch: leaderEpoch }, topicId, lastRecord);
     this.context.cluster.useTopic(topic);
     if (this.#closing === undefined) this.#keepAlive.start();
     this.#loop.schedule();

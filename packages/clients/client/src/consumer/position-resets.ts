@@ -45,6 +45,17 @@ export function positionResets(
         partition.restart(EARLIEST);
       } else onOutOfRange(partition);
     },
+    ...(onReset !== undefined && {
+      onReplaced: (partition) => {
+        if (!mayReset) return onOutOfRange(partition);
+        logger.warn(
+          { partition: nameOf(partition) },
+          'the log has other records than before: reading it from the start',
+        );
+        notify(partition, 'truncated');
+        partition.restart(EARLIEST);
+      },
+    }),
     onTruncated: (partition, to) => {
       const { offset } = partition.fetchPosition;
       const fields = { partition: nameOf(partition), offset, truncatedTo: to.offset };

@@ -14,13 +14,8 @@
  * stopped by a failover, because otherwise more such records could follow.
  */
 import { isUuid, type Uuid } from '@skarab/base';
+import type { LastRecord } from '@skarab/client/batches';
 import type { SourceKey } from '@skarab/connector';
-
-/** The last replicated record: its offset, and an upper bound of its timestamp. */
-export interface LastRecord {
-  readonly offset: number;
-  readonly timestamp: number;
-}
 
 /** A stored source offset. The JVM stores only `offset`. */
 export interface StoredPosition {

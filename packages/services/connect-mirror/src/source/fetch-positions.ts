@@ -1,7 +1,6 @@
 /** Decides which partitions of a task are fetched, and from where: at the start, after a blockage, and after a gap. */
-import { CorruptDataError } from '@skarab/base';
 import type { Admin } from '@skarab/client';
-import type { BatchReader, Discontinuity, FetchedBatches } from '@skarab/client/batches';
+import type { BatchReader, Discontinuity } from '@skarab/client/batches';
 import type { SourceItem, SourcePosition, SourceTaskContext } from '@skarab/connector';
 import { fetchTopicIds } from '../clients.ts';
 import { nameOf } from '../core/checkpoint-plan.ts';
@@ -36,8 +35,6 @@ export class FetchPositions {
   readonly #dependencies: PositionDependencies;
   /** Why a remote partition accepts no records, by its name. */
   #unwritable = new Map<string, string>();
-  /** The partitions whose last replicated record is yet to be read again, and whether that is being fetched. */
-  readonly #unchecked = new Map<MirroredPartition, boolean>();
 
   constructor(dependencies: PositionDependencies) {
     this.#dependencies = dependencies;
@@ -99,7 +96,6 @@ export class FetchPositions {
 
     if (plan.kind === 'resume') {
       const { offset, topicId, leaderEpoch, copyOffset = 0, truncatedEnd, isExact, lastRecord } = plan.position;
-      if (lastRecord !== undefined) this.#unchecked.set(partition, false);
       if (truncatedEnd !== undefined) partition.truncated = [offset, truncatedEnd];
       Object.assign(partition, { topicId, lastRecord, isExact: isExact && isExactlyOnce });
       partition.withheldRuns.baseOffset = copyOffset;
@@ -157,53 +153,14 @@ export class FetchPositions {
 
   #fetchFrom(partition: MirroredPartition): void {
     if (this.#block(partition)) return;
-    if (this.#unchecked.has(partition)) this.#unchecked.set(partition, false);
     if (partition.blockage?.cause !== 'unreadable') partition.blockage = undefined;
-    this.#dependencies.reader.seek(partition, partition.passedOffset, partition.topicId, partition.leaderEpoch);
+    const { passedOffset, topicId, leaderEpoch, lastRecord } = partition;
+    this.#dependencies.reader.seek(partition, passedOffset, topicId, leaderEpoch, lastRecord);
   }
 
   blockUnreadable(partition: MirroredPartition, { message }: Error): void {
     partition.blockage = { cause: 'unreadable', reason: `${nameOf(partition)} cannot be read: ${message}` };
     this.#dependencies.reader.stop(partition);
-  }
-
-  /** Whether the results of a partition belong to `checkLastRecord`, and must not be replicated. */
-  isChecking(partition: MirroredPartition, { kind }: FetchedBatches | Discontinuity): boolean {
-    // Before that fetch, a discontinuity concerns the position itself, and says more than the check would.
-    return this.#unchecked.get(partition) === true || (this.#unchecked.has(partition) && kind === 'batches');
-  }
-
-  /**
-   * Reads the last replicated record again before a task continues after it. A source that was restored from a backup
-   * can have the same topic ID and leader epoch, but a newer record at that offset. Returns the new position if so.
-   */
-  async checkLastRecord(partition: MirroredPartition, result: FetchedBatches | Discontinuity): Promise<SourceItem[]> {
-    const { offset, timestamp } = partition.lastRecord!;
-    if (!this.#unchecked.get(partition)) {
-      this.#unchecked.set(partition, true);
-      this.#dependencies.reader.seek(partition, offset, partition.topicId);
-      return [];
-    }
-    if (result.kind === 'batches' && result.offset !== offset) return [];
-
-    this.#unchecked.delete(partition);
-    if (result.kind !== 'batches' || (timestampAt(offset, result) ?? timestamp) <= timestamp) {
-      this.#fetchFrom(partition);
-      return [];
-    }
-    const { topic, partition: index, topicId = null, passedOffset } = partition;
-    const { gaps, reader, context } = this.#dependencies;
-    await gaps.report({
-      topic,
-      partition: index,
-      reason: 'truncated',
-      firstOffset: offset,
-      lastOffset: passedOffset - 1,
-      topicId,
-    });
-    partition.isAtStart = true;
-    const [start] = await reader.offsetsAt('earliest', [partition], { signal: context.signal });
-    return [this.#restartAt(partition, start!)];
   }
 
   /**
@@ -223,6 +180,10 @@ export class FetchPositions {
       partition.topicId = undefined;
       partition.truncated = undefined;
       partition.isAtStart = true;
+    } else if (kind === 'replaced') {
+      await report('truncated', partition.lastRecord?.offset ?? offset - 1, offset - 1);
+      next = await offsetAt('earliest');
+      partition.isAtStart = true;
     } else if (truncatedTo !== undefined) {
       await report('truncated', truncatedTo, offset - 1);
       next = truncatedTo;
@@ -237,26 +198,10 @@ export class FetchPositions {
       partition.isAtStart ||= offset > end;
     }
 
-    return this.#restartAt(partition, next);
-  }
-
-  #restartAt(partition: MirroredPartition, offset: number): SourceItem {
     partition.lastRecord = undefined;
-    this.#unchecked.delete(partition);
-    const position = partition.moveTo(offset);
+    const position = partition.moveTo(next);
     this.#fetchFrom(partition);
     this.#dependencies.context.requestCommit();
     return position;
-  }
-}
-
-/** Returns the timestamp of the record at an offset, or undefined if compaction has removed it or it is unreadable. */
-function timestampAt(offset: number, { batches }: FetchedBatches): number | undefined {
-  try {
-    const [batch] = batches;
-    return batch && Iterator.from(batch.records()).find((record) => record.offset === offset)?.timestamp;
-  } catch (error) {
-    if (error instanceof CorruptDataError) return undefined;
-    throw error;
   }
 }

@@ -237,10 +237,6 @@ export class MirrorTask implements SourceTask {
     this.#sizeFetches();
     for (const result of this.#reader.take()) {
       const partition = this.#byName.get(nameOf(result))!;
-      if (this.#positions.isChecking(partition, result)) {
-        items.push(...(await this.#positions.checkLastRecord(partition, result)));
-        continue;
-      }
       if (result.kind !== 'batches') items.push(await this.#positions.recover(partition, result));
       // Skip what was prefetched before the partition was blocked or moved.
       if (result.kind !== 'batches' || result.offset !== partition.passedOffset) continue;

@@ -1,8 +1,8 @@
 /** The replication state of one source partition: how far it has been fetched and written, and its metrics. */
 import { type Uuid, ZERO_UUID } from '@skarab/base';
+import type { LastRecord } from '@skarab/client/batches';
 import type { SourceKey, SourcePosition, SourceRecord, TopicPartition } from '@skarab/connector';
 import type { TopicIds, Truncation } from '../core/formats.ts';
-import type { LastRecord } from '../core/start-plan.ts';
 import { WithheldRuns } from '../core/withheld-runs.ts';
 
 /** The upstream offsets of an item's records, as ranges of consecutive offsets. */

@@ -8,34 +8,19 @@
  * 2. Somebody drops it from the publication, inserts an order, and adds it again. That creates the row 510.
  * 3. The next check finds 510 instead of 500, and reports a gap until a snapshot has read the table.
  *
- * The state is part of the source offset, so this also works if the task was stopped meanwhile. To keep the offset
- * small, it holds short hashes instead of names and definitions.
+ * The state is part of the source offset, so this also works if the task was stopped meanwhile.
  */
-import { crypto } from '@skarab/base';
-
-/** What the catalog says about one captured table. */
-export interface TableFacts {
-  /** The table, as `schema.table`. */
-  readonly table: string;
-  readonly id: number;
-  /** What makes it part of the publication, such as the OID of a catalog row. Undefined if it is not published. */
-  readonly membership: string | undefined;
-  /** Whether it is published only as a partition of another table. */
-  readonly isImplied: boolean;
-  readonly rowFilter: string | null;
-  readonly columnList: string | null;
-  /** The highest column number, and the file of the table's rows, which a rewrite replaces. */
-  readonly columnCount: number;
-  readonly fileNode: number;
-  /** The files of the table and of all its partitions. If it is undefined, the last known files stay. */
-  readonly files: string | undefined;
-  /** A value that changes whenever a column is added or altered. */
-  readonly columnsVersion: string;
-  /** The names, types and defaults of the columns of the primary key, or null if there is none. */
-  readonly keyDefinition: string | null;
-  /** The enum types of the columns, with their labels in the order in which they were added. */
-  readonly enums: readonly { readonly id: number; readonly labels: readonly string[] }[];
-}
+import {
+  FIELDS,
+  filesIn,
+  GAPS,
+  type GapKind,
+  gapBetween,
+  hashOf,
+  stateOf,
+  type TableFacts,
+  type TableState,
+} from './table-state.ts';
 
 export interface CatalogFacts {
   readonly tables: readonly TableFacts[];
@@ -48,22 +33,6 @@ export interface CatalogFacts {
   readonly owner: string;
 }
 
-/** The kinds of gap. Those in capitals have lost changes; the others lack only rows or columns from before. */
-const GAPS = {
-  R: 'was replaced by another table of the same name, or had another name or was not captured for a while',
-  U: 'is or was missing from the publication',
-  F: 'has another row filter in the publication',
-  O: 'is in a publication whose options were changed',
-  H: 'was hidden from its snapshot by row-level security, and is read once that has ended',
-  c: 'has another column list in the publication',
-  t: 'was rewritten by ALTER TABLE, which can change values or hide changes',
-  a: 'got a partition that had rows already',
-  e: 'has an enum whose label was renamed',
-  k: 'has another definition of its key, so older records of a row can have another key or partition',
-  l: 'had rows before it was captured and published under this name',
-} as const;
-type GapKind = keyof typeof GAPS;
-
 export interface Gap {
   readonly table: string;
   readonly reason: string;
@@ -74,36 +43,29 @@ export interface Gap {
   readonly isUnread: boolean;
 }
 
-/** The fields of an entry in the offset. They follow its key, and precede the kind of its gap. */
-const FIELDS = [
-  'id',
-  'membership',
-  'filter',
-  'columns',
-  'columnCount',
-  'fileNode',
-  'files',
-  'columnsVersion',
-  'keyDefinition',
-  'enums',
-] as const;
+/** What has happened to the files and columns of a table since the last check. */
+export interface TableChanges {
+  /** The OIDs of the table, or of those partitions, that have a new file. */
+  readonly movedIds: readonly number[];
+  readonly hasMovedAll: boolean;
+  readonly hasLostPartition: boolean;
+  readonly hasNewPartition: boolean;
+  readonly hasNewColumns: boolean;
+  /** The oldest transaction that the last check may not have seen. */
+  readonly sinceXid: number;
+}
 
-/**
- * `id` is the table's OID, or an empty string while no such table is captured. `columnCount` and `fileNode` are from
- * when the table was first seen. `files` is empty after a TRUNCATE.
- */
-interface Entry extends Record<(typeof FIELDS)[number], string> {
+const UNSTREAMED = { rewrite: 't', attach: 'a', removal: 'x' } as const;
+export type UnstreamedChange = keyof typeof UNSTREAMED;
+
+interface Entry extends TableState {
   gap: { readonly kind: GapKind } | undefined;
 }
 
-/** Above this number of tables, the state is kept only in memory. */
-const MAX_STORED = 5000;
+/** A longer state is kept only in memory, because the offset must fit into a record. */
+const MAX_STORED_LENGTH = 800_000;
 const MAX_ABSENT = 200;
-/** Marks the membership of a partition, which ends without a gap when the partition is detached. */
-const IMPLIED = '^';
 
-const hashOf = (text: string | number | null | undefined, length = 4): string =>
-  text == null ? '' : crypto().createHash('sha256').update(String(text)).digest('base64url').slice(0, length);
 const keyOf = (table: string): string => hashOf(table, 8);
 
 export class TableWatch {
@@ -128,11 +90,6 @@ export class TableWatch {
     }
   }
 
-  /** The oldest transaction that the last check may not have seen. */
-  get xmin(): number | undefined {
-    return this.#header?.xmin;
-  }
-
   /** Forgets the state, because the topics start again with a snapshot, or with an accepted loss. */
   reset(): void {
     this.#entries.clear();
@@ -140,11 +97,12 @@ export class TableWatch {
   }
 
   encode(): string | null {
-    if (this.#header === undefined || this.#entries.size > MAX_STORED) return null;
+    if (this.#header === undefined) return null;
     const entries = Array.from(this.#entries, ([key, entry]) =>
       [key, ...FIELDS.map((name) => entry[name]), entry.gap?.kind].join('.'),
     );
-    return [Object.values(this.#header).join('.'), ...entries].join(' ');
+    const text = [Object.values(this.#header).join('.'), ...entries].join(' ');
+    return text.length > MAX_STORED_LENGTH ? null : text;
   }
 
   /** Compares the catalog with the last check, and records the gaps. */
@@ -156,20 +114,12 @@ export class TableWatch {
     this.#names = new Map(tables.map(({ table }) => [keyOf(table), table]));
 
     for (const facts of tables) {
-      const [key, now] = [keyOf(facts.table), entryOf(facts)];
+      const key = keyOf(facts.table);
       const known = this.#entries.get(key);
+      const now = stateOf(facts, known);
       const isLate = before !== undefined && facts.id <= before.highestId;
-      const kind =
-        known === undefined
-          ? isLate
-            ? 'l'
-            : undefined
-          : (compare(known, now, isAltered) ?? compareColumns(known, facts));
-      const gap =
-        kind === undefined ? known?.gap : { kind: known?.gap && isLoss(known.gap.kind) ? known.gap.kind : kind };
-      const first = known?.id === now.id ? known : now;
-      if (facts.files === undefined) now.files = first.files;
-      this.#entries.set(key, { ...now, columnCount: first.columnCount, fileNode: first.fileNode, gap });
+      const kind = known === undefined ? (isLate ? 'l' : undefined) : gapBetween(known, now, facts, isAltered);
+      this.#entries.set(key, { ...now, gap: kind === undefined ? known?.gap : widened(known?.gap, kind) });
     }
 
     // Remember the tables that are gone, so that a successor of the same name is noticed.
@@ -182,8 +132,13 @@ export class TableWatch {
     return [...this.#names].flatMap(([key, table]) => {
       const kind = this.#entries.get(key)!.gap?.kind;
       if (kind === undefined) return [];
-      const needsRows = 'ltaek'.includes(kind);
-      return { table, reason: GAPS[kind], hasLostChanges: isLoss(kind), needsRows, isUnread: kind === 'H' };
+      return {
+        table,
+        reason: GAPS[kind],
+        hasLostChanges: isLoss(kind),
+        needsRows: needsRows(kind),
+        isUnread: kind === 'H',
+      };
     });
   }
 
@@ -200,22 +155,21 @@ export class TableWatch {
     };
   }
 
-  /** Returns what has changed about a table since the last check. `hasNewFiles` is undefined after a TRUNCATE. */
-  changesOf({ table, id, files, columnsVersion }: TableFacts): {
-    hasNewFiles: boolean | undefined;
-    hasNewColumns: boolean;
-  } {
+  /** Returns undefined for a table that the last check has not seen. */
+  changesOf({ table, id, files, columnsVersion }: TableFacts): TableChanges | undefined {
     const known = this.#entries.get(keyOf(table));
-    if (known?.id !== id.toString(36)) return { hasNewFiles: false, hasNewColumns: false };
+    if (known?.id !== id.toString(36)) return undefined;
+    const before = filesIn(known);
+    const kept = [...before.keys()].filter((one) => files.has(one));
+    const movedIds = kept.filter((one) => files.get(one) !== before.get(one));
     return {
-      hasNewFiles: known.files === '' ? undefined : known.files !== hashOf(files),
+      movedIds,
+      hasMovedAll: movedIds.length === kept.length,
+      hasLostPartition: kept.length < before.size,
+      hasNewPartition: kept.length < files.size,
       hasNewColumns: known.columnsVersion !== hashOf(columnsVersion),
+      sinceXid: this.#header!.xmin,
     };
-  }
-
-  forgetFiles(table: string): void {
-    const entry = this.#entries.get(keyOf(table));
-    if (entry !== undefined) entry.files = '';
   }
 
   /** Records that a snapshot has skipped a table. Returns false if the table is not watched. */
@@ -225,10 +179,10 @@ export class TableWatch {
     return entry !== undefined;
   }
 
-  /** Records that a table has rows or values that the stream has not sent. */
-  onUnstreamed(table: string, cause: 'rewrite' | 'attach'): void {
+  /** Records that the rows of a table have changed without a record. */
+  onUnstreamed(table: string, change: UnstreamedChange): void {
     const entry = this.#entries.get(keyOf(table));
-    if (entry !== undefined) entry.gap = { kind: entry.gap?.kind ?? (cause === 'rewrite' ? 't' : 'a') };
+    if (entry !== undefined) entry.gap = widened(entry.gap, UNSTREAMED[change]);
   }
 
   /**
@@ -264,43 +218,10 @@ export class TableWatch {
 
 const isLoss = (kind: GapKind): boolean => kind < 'a';
 
-function entryOf(facts: TableFacts): Entry {
-  const { id, membership, isImplied, rowFilter, columnList, columnCount, fileNode, files, columnsVersion } = facts;
-  return {
-    id: id.toString(36),
-    membership: (isImplied ? IMPLIED : '') + hashOf(membership),
-    filter: hashOf(rowFilter),
-    columns: hashOf(columnList),
-    columnCount: String(columnCount),
-    fileNode: hashOf(fileNode),
-    files: hashOf(files),
-    columnsVersion: hashOf(columnsVersion),
-    keyDefinition: hashOf(facts.keyDefinition),
-    enums: facts.enums.map(({ id, labels }) => `${id}:${labels.length}:${hashOf(labels.join())}`).join(),
-    gap: undefined,
-  };
-}
+const needsRows = (kind: GapKind): boolean => !isLoss(kind) && kind !== 'x' && kind !== 'c';
+const severityOf = (kind: GapKind): number => (isLoss(kind) ? 2 : needsRows(kind) ? 0 : 1);
 
-/** Returns the gap between two states of a table. An unpublished table inherits its last restrictions. */
-function compare(known: Entry, now: Entry, isPublicationAltered: boolean): GapKind | undefined {
-  const [wasPublished, isPublished] = [known.membership !== '', now.membership !== ''];
-  if (!isPublished) [now.filter, now.columns] = [known.filter, known.columns];
-  if (!wasPublished) return isPublished ? 'l' : undefined;
-  if (known.id !== now.id) return 'R';
-  if (!isPublished) return known.membership.startsWith(IMPLIED) ? undefined : 'U';
-  if (known.filter !== now.filter) return 'F';
-  if (isPublicationAltered) return 'O';
-  if (known.columns !== now.columns) return 'c';
-  return known.membership === now.membership ? undefined : 'U';
-}
-
-/** Returns the gap from a change of the key, or of the labels that an enum had at the last check. */
-function compareColumns(known: Entry, { keyDefinition, enums }: TableFacts): GapKind | undefined {
-  if (known.keyDefinition !== hashOf(keyDefinition)) return 'k';
-  const isRenamed = known.enums.split(',').some((text) => {
-    const [id, count, hash] = text.split(':');
-    const labels = enums.find((one) => String(one.id) === id)?.labels;
-    return labels !== undefined && hashOf(labels.slice(0, Number(count)).join()) !== hash;
-  });
-  return isRenamed ? 'e' : undefined;
+/** Returns a new gap with the worse of both kinds, so that a running snapshot does not close it. */
+function widened(gap: Entry['gap'], kind: GapKind): Entry['gap'] {
+  return { kind: gap !== undefined && severityOf(gap.kind) >= severityOf(kind) ? gap.kind : kind };
 }

@@ -19,7 +19,7 @@ import { OFFSETS_TABLE } from '../core/extensions.ts';
 import { assertCount } from './core/assertion.ts';
 import type { StoredPosition } from './core/positions.ts';
 
-export const CREATE_OFFSETS_TABLE = `create table if not exists ${OFFSETS_TABLE} (connector text, cluster_id text, topic text, partition int, topic_id text, leader_epoch int, next_offset bigint, source_lsn bigint, last_table regclass, dropped_at bigint, primary key (connector, cluster_id, topic, partition))`;
+export const CREATE_OFFSETS_TABLE = `create table if not exists ${OFFSETS_TABLE} (connector text, cluster_id text, topic text, partition int, topic_id text, leader_epoch int, next_offset bigint, source_lsn bigint, last_offset bigint, last_timestamp bigint, last_table regclass, dropped_at bigint, primary key (connector, cluster_id, topic, partition))`;
 /** The message of the assertion that fails in a fenced transaction. */
 export const FENCED = 'The stored position has changed';
 
@@ -85,15 +85,16 @@ export class OffsetTable {
   async read(partitions: readonly TopicPartition[]): Promise<StoredPosition[]> {
     const rows = await this.#connection.query(
       `insert into ${OFFSETS_TABLE} (connector, cluster_id, topic, partition) values ${partitions.map((one) => this.#keyOf(one))} on conflict do nothing;
-      select topic, partition, next_offset, topic_id, leader_epoch, source_lsn from ${OFFSETS_TABLE} where ${this.#rowsOf(partitions)} and next_offset is not null for share`,
+      select topic, partition, next_offset, topic_id, leader_epoch, source_lsn, last_offset, last_timestamp from ${OFFSETS_TABLE} where ${this.#rowsOf(partitions)} and next_offset is not null for share`,
     );
-    return rows.map(([topic, partition, offset, topicId, leaderEpoch, sourceLsn]) => ({
+    return rows.map(([topic, partition, offset, topicId, leaderEpoch, sourceLsn, lastOffset, lastTimestamp]) => ({
       topic: topic!,
       partition: Number(partition),
       offset: Number(offset),
       ...(topicId != null && { topicId }),
       ...(leaderEpoch != null && { leaderEpoch: Number(leaderEpoch) }),
       ...(sourceLsn != null && { sourceLsn: BigInt(sourceLsn) }),
+      ...(lastOffset != null && { lastRecord: { offset: Number(lastOffset), timestamp: Number(lastTimestamp) } }),
     }));
   }
 
@@ -104,7 +105,8 @@ export class OffsetTable {
         ? 'next_offset is null'
         : `next_offset = ${from.offset} and topic_id is not distinct from ${literal(from.topicId)} and leader_epoch is not distinct from ${literal(from.leaderEpoch)}`;
     return `with moved as (update ${OFFSETS_TABLE} set next_offset = ${to.offset}, topic_id = ${literal(to.topicId)},
-      leader_epoch = ${literal(to.leaderEpoch)}, source_lsn = ${literal(to.sourceLsn)}, last_table = coalesce(to_regclass(${literal(table)}), last_table)${table === undefined ? '' : ', dropped_at = null'}
+      leader_epoch = ${literal(to.leaderEpoch)}, source_lsn = ${literal(to.sourceLsn)},
+      last_offset = ${literal(to.lastRecord?.offset)}, last_timestamp = ${literal(to.lastRecord?.timestamp)}, last_table = coalesce(to_regclass(${literal(table)}), last_table)${table === undefined ? '' : ', dropped_at = null'}
       where ${this.#rowsOf([to])} and ${isUnchanged} returning 1) ${assertCount('moved', 1, FENCED)}`;
   }
 

@@ -103,12 +103,21 @@ export class PostgresSinkTask implements SinkTask {
       await offsets?.claim(partitions);
       const stored = (await offsets?.read(partitions)) ?? [];
       this.#positions.assign(partitions, stored);
-      // After a failback, the translated offset of the group is ahead of the position from before the failover. The
-      // task then starts at the group's offset, and still skips the records below the position.
-      const superseded = new Set((await offsets?.superseded(partitions))?.map(keyOf));
-      const current = stored.filter((one) => !superseded.has(keyOf(one)));
+      const translated = await this.#translated((await offsets?.superseded(partitions)) ?? []);
+      const current = stored.filter((one) => !translated.has(keyOf(one)));
       return [...rewinds.filter((one) => this.#positions.get(one) === undefined), ...current];
     });
+  }
+
+  /**
+   * Returns the keys of the partitions that start at the group's offset, although they have a stored position. After a
+   * failback, that position is from before the failover, and a tool has set the group's offset. The task still skips
+   * the records below the position. An offset that a task has committed never wins: if it is ahead, the database has
+   * lost rows.
+   */
+  async #translated(superseded: readonly TopicPartition[]): Promise<Set<string>> {
+    const committed = superseded.length === 0 ? [] : await this.#context.committedOffsets(superseded);
+    return new Set(committed.filter(({ leaderEpoch }) => leaderEpoch === undefined).map(keyOf));
   }
 
   onRevoked(partitions: readonly TopicPartition[]): void {
@@ -136,7 +145,7 @@ export class PostgresSinkTask implements SinkTask {
       await this.#reconcile(session);
       this.#checkRewinds();
       const ahead = positions.filter((one) => !this.#positions.covers({ ...one, offset: one.offset - 1 }));
-      const moves = ahead.map((one) => ({ ...one, sourceLsn: this.#positions.get(one)?.sourceLsn }));
+      const moves = ahead.map((one) => ({ ...this.#positions.inheritedBy(one), ...one }));
       if (session.offsets !== undefined && moves.length > 0) await this.#transact(session, moves, []);
     }).catch((error) => {
       // The records are durable anyway, so an unavailable database need not prevent the commit.
@@ -283,7 +292,7 @@ export class PostgresSinkTask implements SinkTask {
 
     for (const [index, row] of rows.entries()) {
       const { record, lsn } = row.change;
-      const { topic, partition, offset, topicId, leaderEpoch } = record.origin;
+      const { topic, partition, offset, topicId, leaderEpoch, timestamp } = record.origin;
       sourceLsn ??= (moves.get(keyOf(record.origin)) ?? this.#positions.get(record.origin))?.sourceLsn ?? -1n;
       // A source that is not exactly-once may repeat an update after the delete of its row. It then repeats the delete
       // too.
@@ -296,7 +305,16 @@ export class PostgresSinkTask implements SinkTask {
 
       const next = rows[index + 1]?.change.record.origin;
       if (next?.partition === partition && next.topic === topic) continue;
-      moves.set(keyOf(record.origin), { topic, partition, offset: offset + 1, topicId, leaderEpoch, sourceLsn });
+      const lastRecord = timestamp === undefined ? undefined : { offset, timestamp };
+      moves.set(keyOf(record.origin), {
+        topic,
+        partition,
+        offset: offset + 1,
+        topicId,
+        leaderEpoch,
+        sourceLsn,
+        lastRecord,
+      });
       sourceLsn = undefined;
     }
 

@@ -7,10 +7,13 @@ import { type AddedColumn, backfillOf } from '../core/column-default.ts';
 import type { Relation } from '../core/pgoutput.ts';
 import { Table } from '../core/table.ts';
 import { type ColumnInfo, describeRelation, type TableInfo } from '../core/table-info.ts';
-import type { TableFacts, TableWatch } from '../core/table-watch.ts';
+import type { TableFacts } from '../core/table-state.ts';
+import type { TableWatch } from '../core/table-watch.ts';
 import type { CatalogType } from '../core/types/column-type.ts';
 
-export interface ListedTable extends TableName, Pick<TableFacts, 'columnsVersion' | 'keyDefinition' | 'enums'> {
+export interface ListedTable
+  extends TableName,
+    Pick<TableFacts, 'columnNames' | 'columnsVersion' | 'keyDefinition' | 'enums'> {
   readonly id: number;
   readonly estimatedRows: number;
   /** Whether the table's changes are written to the WAL. It is false for an UNLOGGED table. */
@@ -24,7 +27,6 @@ export interface ListedTable extends TableName, Pick<TableFacts, 'columnsVersion
   /** The OIDs of the partitioned tables that this one belongs to, nearest first. */
   readonly ancestorIds: readonly number[];
   readonly schemaId: number;
-  readonly columnCount: number;
   readonly fileNode: number;
   /** Whether row-level security hides rows from the connector's user. */
   readonly hidesRows: boolean;
@@ -61,7 +63,8 @@ interface TypeRow extends Pick<CatalogType, 'name' | 'delimiter'> {
 const TABLES = `select c.oid::int8 as id, nspname as schema, relname as name, reltuples as "estimatedRows", relpersistence = 'p' as "isLogged",
     relkind = 'p' or relispartition as "isPartitioned", relkind = 'p' as "hasPartitions", n.oid::int8 as "schemaId",
     array(select relid::oid::int8 from pg_partition_ancestors(c.oid) where relid <> c.oid) as "ancestorIds",
-    relnatts as "columnCount", relfilenode::int8 as "fileNode", row_security_active(c.oid) as "hidesRows", relreplident as identity,
+    array(select case when not attisdropped then attname end from pg_attribute where attrelid = c.oid and attnum > 0 order by attnum) as "columnNames",
+    relfilenode::int8 as "fileNode", row_security_active(c.oid) as "hidesRows", relreplident as identity,
     (select coalesce(sum(xmin::text::int8), 0)::text from pg_attribute where attrelid = c.oid and attnum > 0) as "columnsVersion",
     (select string_agg(concat_ws(' ', attname, atttypid, atttypmod, regexp_replace(adbin::text, ':\\w*location -?\\d+', '', 'g')), ',' order by attnum)
       from pg_index join pg_attribute on attrelid = indrelid and attnum = any((indkey::int2[])[:indnkeyatts - 1])

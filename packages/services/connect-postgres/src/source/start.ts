@@ -178,7 +178,6 @@ async function openStream(
       table_states: states,
     };
   };
-  monitor.rewrites.reached = () => stream.reached;
   monitor.onGapsChanged();
   void monitor.run();
 

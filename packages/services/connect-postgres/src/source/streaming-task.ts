@@ -197,10 +197,8 @@ export class StreamingTask implements SourceTask {
   }
 
   #onTruncated(relationIds: readonly number[]): void {
-    const { monitor } = this.#dependencies;
     const tables = relationIds.flatMap((id) => this.#stream.tables.get(id) ?? []);
-    for (const { id } of tables) monitor.rewrites.onTruncated(id);
-    if (tables.length > 0) monitor.onGapsChanged();
+    this.#dependencies.monitor.onTruncated(tables.filter(({ isSignalTable }) => !isSignalTable).map(({ id }) => id));
   }
 
   async #readAgain(requests: readonly SnapshotRequest[]): Promise<void> {

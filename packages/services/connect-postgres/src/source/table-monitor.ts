@@ -3,17 +3,18 @@
  * row-level security. What it finds goes into the task's status, and the other tables continue.
  */
 import { ConcurrencyLimit, getOrInsert } from '@skarab/base';
-import { sleep } from '@skarab/connector';
+import { sleep, type TopicState } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { mayHaveRows } from '../connection/database-error.ts';
 import { ownRowsOf } from '../connection/sql.ts';
 import { idOf } from '../core/capture-filters.ts';
-import type { Gap, TableFacts } from '../core/table-watch.ts';
+import type { TableFacts } from '../core/table-state.ts';
+import type { Gap, UnstreamedChange } from '../core/table-watch.ts';
 import type { CaptureDependencies } from './capture-dependencies.ts';
 import type { ListedTable, Published } from './catalog.ts';
 import { inSession } from './connections.ts';
 import { isMaintained, membershipOf, namesOf, type Publication, readPublication } from './publication.ts';
-import { RewriteDetector } from './rewrite-detector.ts';
+import { findUnstreamedChanges } from './unstreamed-changes.ts';
 
 const OPERATIONS = { c: 'inserts', u: 'updates', d: 'deletes', t: 'truncations' };
 const MAX_LISTED_GAPS = 20;
@@ -21,7 +22,6 @@ const MAX_LISTED_GAPS = 20;
 export class TableMonitor {
   /** Called with the new value of the offset field `table_states`. */
   onChanged: (states: string | null) => void = () => {};
-  readonly rewrites: RewriteDetector;
   readonly #dependencies: CaptureDependencies;
   readonly #reported = new Map<string, string | undefined>();
   readonly #checks = new ConcurrencyLimit(1);
@@ -29,7 +29,6 @@ export class TableMonitor {
 
   constructor(dependencies: CaptureDependencies) {
     this.#dependencies = dependencies;
-    this.rewrites = new RewriteDetector(dependencies.watch);
   }
 
   /** Returns the publication's row filter for a table, as of the last check. */
@@ -67,7 +66,6 @@ export class TableMonitor {
   /** @throws the errors of `Connection`. */
   async check(connection: Connection): Promise<void> {
     const { context, catalog, capture, watch } = this.#dependencies;
-    this.rewrites.begin();
     // Read the catalog as of one moment, so that a concurrent ALTER PUBLICATION is seen either whole or not at all.
     await connection.query('begin isolation level repeatable read, read only');
     const all = await catalog.allTables(connection);
@@ -78,11 +76,15 @@ export class TableMonitor {
 
     const captured = all.filter((table) => capture.filters.hasTable(table));
     const files = filesOf(all);
-    const tables = captured.map((table) => factsOf(table, files.get(table.id)!, publication));
-    for (const [index, facts] of tables.entries())
-      if (this.#published.has(facts.table)) await this.rewrites.inspect(captured[index]!, facts, connection);
+    const topics = await this.#topicsOf(captured);
+    const tables = captured.map((table, index) => factsOf(table, files, publication, topics[index]));
+    for (const [index, facts] of tables.entries()) {
+      const changes = this.#published.has(facts.table) ? watch.changesOf(facts) : undefined;
+      for await (const change of changes ? findUnstreamedChanges(captured[index]!, changes, connection) : [])
+        this.#onUnstreamed(facts.table, change);
+    }
     watch.update({
-      tables: tables.map((facts) => this.rewrites.settled(facts)),
+      tables,
       highestId: all.reduce((highest, { id }) => Math.max(highest, id), 0),
       xmin: Number(xmin![0]),
       version: `${publication?.id} ${publication?.version}`,
@@ -93,7 +95,7 @@ export class TableMonitor {
         watch.accept(gap.table);
 
     this.onGapsChanged();
-    if (publication !== undefined) this.#checkPublication(publication, captured);
+    if (publication !== undefined) this.#checkPublication(publication, all, captured);
     if (publication !== undefined) this.#checkIdentities(publication, all, captured);
     this.#checkRowSecurity(captured);
     this.#readUnhidden(captured);
@@ -109,6 +111,13 @@ export class TableMonitor {
     };
   }
 
+  /** Call this for the captured tables of a TRUNCATE in the stream. */
+  onTruncated(tables: readonly string[]): void {
+    if (tables.length === 0 || !this.#dependencies.context.settings['skipped.operations'].includes('t')) return;
+    for (const table of tables) this.#onUnstreamed(table, 'removal');
+    this.onGapsChanged();
+  }
+
   onGapsChanged(): void {
     const { watch } = this.#dependencies;
     const gaps = watch.gaps();
@@ -121,6 +130,26 @@ export class TableMonitor {
     const state = gaps.some(({ hasLostChanges }) => hasLostChanges) ? 'FAILED' : 'RUNNING';
     this.#report('gap', gaps.length === 0 ? undefined : [...lines, advice].join('\n'), state);
     this.onChanged(watch.encode());
+  }
+
+  #onUnstreamed(table: string, change: UnstreamedChange): void {
+    const { context, watch } = this.#dependencies;
+    // Truncations are skipped by default. Only a user who has chosen that wants to keep the removed rows.
+    const keepsRows = context.properties['skipped.operations']?.includes('t');
+    if (change !== 'removal' || !keepsRows) watch.onUnstreamed(table, change);
+  }
+
+  /** Returns the topic of each table. If Kafka does not respond, they are unknown until a later check. */
+  async #topicsOf(tables: readonly ListedTable[]): Promise<(TopicState | undefined)[]> {
+    const { context, capture, signal } = this.#dependencies;
+    try {
+      const topics = await context.describeTopics(tables.map((table) => capture.filters.topicOf(table)));
+      this.#report('topics', undefined);
+      return topics;
+    } catch (error) {
+      if (!signal.aborted) this.#report('topics', `The topics cannot be checked: ${(error as Error).message}`);
+      return [];
+    }
   }
 
   async #isAcceptable(
@@ -138,7 +167,7 @@ export class TableMonitor {
     return !(await mayHaveRows(connection.query(`select from ${ownRowsOf(listed)} limit 1`)));
   }
 
-  #checkPublication(publication: Publication, captured: readonly ListedTable[]): void {
+  #checkPublication(publication: Publication, all: readonly ListedTable[], captured: readonly ListedTable[]): void {
     const { settings } = this.#dependencies.context;
     const name = settings['publication.name'];
     const published = captured.filter((table) => this.#published.has(idOf(table)));
@@ -147,6 +176,9 @@ export class TableMonitor {
     const covered = new Set(published.flatMap(({ id, ancestorIds }) => [id, ...ancestorIds]));
     const missing = captured.filter(
       ({ id, ancestorIds }) => !covered.has(id) && !ancestorIds.some((one) => publishedIds.has(one)),
+    );
+    const unlogged = all.filter(
+      ({ isLogged, ancestorIds }) => !isLogged && ancestorIds.some((one) => publishedIds.has(one)),
     );
     // Without an include list, it is the publication that selects the tables.
     const isExpected = settings['table.include.list'] !== null || isMaintained(publication, settings);
@@ -159,6 +191,8 @@ export class TableMonitor {
       isExpected &&
         missing.length > 0 &&
         `The publication ${name} sends no changes of ${namesOf(missing)}. ${advice} a missing table. An unlogged table cannot be captured, and a partitioned one needs publish_via_partition_root.`,
+      unlogged.length > 0 &&
+        `PostgreSQL streams no changes of the unlogged partitions ${namesOf(unlogged)}. Run ALTER TABLE … SET LOGGED.`,
       omitted.length > 0 &&
         `The publication ${name} sends no ${omitted.map(([, what]) => what).join(' and ')}. Publish them, or list them in skipped.operations.`,
     ];
@@ -217,16 +251,22 @@ export const rowSecurityProblem = (tables: readonly ListedTable[]): string =>
   `Row-level security hides rows of ${namesOf(tables)} from the connector's user, so no snapshot can read them. ` +
   'Run ALTER ROLE name BYPASSRLS, or leave the table out with table.exclude.list.';
 
-/** Returns the files of each table and its partitions, by the table's OID. */
-function filesOf(tables: readonly ListedTable[]): Map<number, number[]> {
-  const files = new Map<number, number[]>();
-  for (const { id, ancestorIds, fileNode } of tables)
-    for (const owner of [id, ...ancestorIds]) getOrInsert(files, owner, () => []).push(fileNode);
+/** Returns `TableFacts.files` by the table's OID. */
+function filesOf(tables: readonly ListedTable[]): Map<number, Map<number, number>> {
+  const files = new Map<number, Map<number, number>>();
+  for (const { id, ancestorIds, fileNode, hasPartitions } of tables)
+    if (!hasPartitions)
+      for (const owner of [id, ...ancestorIds]) getOrInsert(files, owner, () => new Map()).set(id, fileNode);
   return files;
 }
 
-function factsOf(table: ListedTable, files: readonly number[], publication: Publication | undefined): TableFacts {
-  const { id, columnCount, fileNode, columnsVersion, keyDefinition, enums, isLogged } = table;
+function factsOf(
+  table: ListedTable,
+  files: ReturnType<typeof filesOf>,
+  publication: Publication | undefined,
+  topic: TopicState | undefined,
+): TableFacts {
+  const { id, columnNames, fileNode, columnsVersion, keyDefinition, enums, isLogged } = table;
   const member = publication && isLogged ? membershipOf(table, publication) : undefined;
   return {
     table: idOf(table),
@@ -235,11 +275,12 @@ function factsOf(table: ListedTable, files: readonly number[], publication: Publ
     isImplied: member !== undefined && member.tableId !== id,
     rowFilter: member?.rowFilter ?? null,
     columnList: member?.columnList ?? null,
-    columnCount,
+    columnNames,
     fileNode,
-    files: files.join(),
+    files: files.get(id) ?? new Map(),
     columnsVersion,
     keyDefinition,
     enums,
+    topic,
   };
 }

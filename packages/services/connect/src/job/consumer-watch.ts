@@ -44,12 +44,14 @@ export async function watchTopics(
     return `These topics do not exist yet, or the task may not describe them: ${missing.join(', ')}.${advice}`;
   };
 
-  await sleep(clock, STALL_MS, signal).catch(() => {});
+  await sleep(clock, STALL_MS, signal);
   while (!signal.aborted) {
     // If Kafka does not respond, `watchConsumer` says so.
-    const listed = await admin.listTopics({ signal }).catch(() => undefined);
+    const listed = await admin
+      .listTopics({ signal, includeInternal: typeof topics !== 'function' })
+      .catch(() => undefined);
     const problem = listed && findProblem(listed.map(({ name }) => name));
     if (listed !== undefined) stalls.report('topics', problem);
-    await sleep(clock, problem === undefined ? TOPIC_CHECK_MS : STALL_MS / 2, signal).catch(() => {});
+    await sleep(clock, problem === undefined ? TOPIC_CHECK_MS : STALL_MS / 2, signal);
   }
 }

@@ -11,9 +11,9 @@ import {
   type Encoded,
   type Header,
   type HeaderConverter,
-  type LogPosition,
   type Plugin,
   type PredicatePlugin,
+  type RecordOrigin,
   readSettings,
   type SinkRecord,
   type Transform,
@@ -106,7 +106,7 @@ export class RecordStages {
    * Code path: connect-sink, step 2 — converts key, value and headers from bytes, and applies the transforms. The
    * record keeps its original topic, partition and offset in `origin`.
    */
-  decode(consumed: ConsumerRecord, origin: LogPosition): Eventually<SinkRecord | null> {
+  decode(consumed: ConsumerRecord, origin: RecordOrigin): Eventually<SinkRecord | null> {
     this.#consumed = consumed;
     this.current = this.#key;
     const key = this.#key.converter.decode(consumed.topic, consumed.keyBytes, this.#headerOf);
@@ -135,14 +135,14 @@ export class RecordStages {
     return { topic, partition, timestamp, key, value, headers };
   }
 
-  #decodeValue(consumed: ConsumerRecord, origin: LogPosition, key: Data): Eventually<SinkRecord | null> {
+  #decodeValue(consumed: ConsumerRecord, origin: RecordOrigin, key: Data): Eventually<SinkRecord | null> {
     this.current = this.#value;
     const value = this.#value.converter.decode(consumed.topic, consumed.valueBytes, this.#headerOf);
     if (value instanceof Promise) return value.then((data) => this.#decoded(consumed, origin, key, data));
     return this.#decoded(consumed, origin, key, value);
   }
 
-  #decoded(consumed: ConsumerRecord, origin: LogPosition, key: Data, value: Data): SinkRecord | null {
+  #decoded(consumed: ConsumerRecord, origin: RecordOrigin, key: Data, value: Data): SinkRecord | null {
     const { topic, partition, timestamp } = consumed;
     const timestampType = consumed.timestampType === 'LogAppendTime' ? 'LogAppendTime' : 'CreateTime';
     this.current = this.#header;

@@ -2,12 +2,13 @@
 import type { ConsumerRecord } from '@skarab/client';
 import {
   JavaPattern,
-  type LogPosition,
   type PartitionOffset,
+  type RecordOrigin,
   readSettings,
   type SinkConnector,
   type SinkRecord,
 } from '@skarab/connector';
+import { clientProperties } from '../core/client-properties.ts';
 import { sinkConfig } from '../core/connector-config.ts';
 import { CommitTimer } from './commit-timer.ts';
 import { watchTopics } from './consumer-watch.ts';
@@ -23,12 +24,13 @@ import { SinkPump } from './sink-pump.ts';
 const CONSUMER_DEFAULTS = { 'auto.offset.reset': 'earliest', 'group.protocol': 'classic' };
 
 /** A record's `origin` that also keeps the consumed record, so that its original bytes can go to the DLQ. */
-class RetainedOrigin implements LogPosition {
+class RetainedOrigin implements RecordOrigin {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
   readonly topicId: string | undefined;
   readonly leaderEpoch: number | undefined;
+  readonly timestamp: number;
   readonly #consumed: ConsumerRecord;
 
   constructor(consumed: ConsumerRecord, topicId: string | undefined, leaderEpoch: number | undefined) {
@@ -37,6 +39,7 @@ class RetainedOrigin implements LogPosition {
     this.offset = consumed.offset;
     this.topicId = topicId;
     this.leaderEpoch = leaderEpoch;
+    this.timestamp = consumed.timestamp;
     this.#consumed = consumed;
   }
 
@@ -70,12 +73,12 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
   let topicId: string | undefined;
   const guarded = errors.guard(stages, (item) => {
     const consumed = item as ConsumerRecord;
-    const { topic, partition, offset } = consumed;
+    const { topic, partition, offset, timestamp } = consumed;
     const leaderEpoch = consumed.leaderEpoch < 0 ? undefined : consumed.leaderEpoch;
     return stages.decode(
       consumed,
       deadLetterQueue === undefined
-        ? { topic, partition, offset, topicId, leaderEpoch }
+        ? { topic, partition, offset, topicId, leaderEpoch, timestamp }
         : new RetainedOrigin(consumed, topicId, leaderEpoch),
     );
   });
@@ -97,6 +100,16 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
       requestCommit: timer.request,
       flushDeadLetters: async () => deadLetterQueue?.flush(),
       clusterId: async () => (await admin.describeCluster({ signal: scope.signal })).clusterId,
+      committedOffsets: async (partitions) => {
+        const groupId = clientProperties('consumer', config, worker, defaults)['group.id']!;
+        const { offsets } = await admin.listGroupOffsets({ groupId, partitions }, { signal: scope.signal });
+        return offsets.map(({ topic, partition, offset, leaderEpoch }) => ({
+          topic,
+          partition,
+          offset,
+          ...(leaderEpoch >= 0 && { leaderEpoch }),
+        }));
+      },
       partitionCount: async (topic) => (await admin.describeTopics(topic, { signal: scope.signal })).partitions.length,
     }),
   );

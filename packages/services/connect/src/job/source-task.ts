@@ -22,6 +22,7 @@ import type { JobScope } from './job-scope.ts';
 import { RecordErrors } from './record-errors.ts';
 import { type EncodedRecord, type Eventually, RecordStages } from './record-stages.ts';
 import { Rejection } from './rejection.ts';
+import { SourceTopics } from './source-topics.ts';
 import { AtLeastOnceWriter, isBatch, type SourceWriter } from './source-writer.ts';
 import { STALL_MS } from './stalls.ts';
 import { TransactionalWriter } from './transactional-writer.ts';
@@ -52,6 +53,7 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
     transactions?.producer ??
     scope.own(scope.kafkaFor('producer', { ...WAIT_INDEFINITELY, ...scope.clientId('producer') }).producer());
   const timer = new CommitTimer(scope);
+  const topics = new SourceTopics(scope);
   scope.signal.throwIfAborted();
 
   const task = await scope.start(() =>
@@ -61,6 +63,7 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
       isExactlyOnce: transactions !== undefined,
       acceptsBatches: stages.keepsBytes && !errors.isTolerant,
       storedOffsets: async (partitions) => lookUp(job.connector, await scope.link.readOffsets(), partitions),
+      describeTopics: topics.describe,
       requestCommit: timer.request,
       restart: (reason) => void (scope.signal.aborted || scope.fail(new RetriableError(reason))),
     }),
@@ -77,7 +80,7 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
       ? new AtLeastOnceWriter(dependencies)
       : new TransactionalWriter({ ...dependencies, ...transactions });
   const encode = errors.guard(stages, (record) => stages.encode(record));
-  const pump = new SourcePump(scope, writer, encode, admin);
+  const pump = new SourcePump(scope, writer, encode, admin, topics);
   scope.link.onStarted();
 
   const pumping = pump.run(task).catch(scope.fail);
@@ -136,6 +139,7 @@ class SourcePump {
   readonly #newTopic: ((name: string) => NewTopic) | undefined;
   readonly #created = new Set<string>();
   readonly #admin: () => Admin;
+  readonly #routes: SourceTopics;
   #polled = 0;
   #written = 0;
 
@@ -144,12 +148,14 @@ class SourcePump {
     writer: SourceWriter,
     encode: (record: SourceRecord) => Eventually<EncodedRecord | null>,
     admin: () => Admin,
+    routes: SourceTopics,
   ) {
     const { config, worker } = scope.spec;
     this.#scope = scope;
     this.#writer = writer;
     this.#encode = encode;
     this.#admin = admin;
+    this.#routes = routes;
     this.#topics = new UsedTopics(scope);
     this.#slice = new TimeSlice(scope.clock);
     this.#newTopic = worker.settings.createsTopics && createsTopics(config) ? topicCreation(config) : undefined;
@@ -206,6 +212,7 @@ class SourcePump {
         if (encoded instanceof Promise) encoded = await this.#unlessStopped(encoded);
         if (encoded === null) writer.skip(item, item);
         else {
+          if (encoded.topic !== item.topic) this.#routes.onRouted(item.topic, encoded.topic);
           if (encoded.topic !== this.#topics.last && !this.#use(encoded.topic))
             await this.#unlessStopped(this.#create(encoded.topic));
           this.#written += count;

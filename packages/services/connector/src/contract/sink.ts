@@ -25,6 +25,11 @@ export interface SinkTaskContext<Table extends PluginSettings> extends Connector
   flushDeadLetters(): Promise<void>;
   /** Resolves with the ID of the Kafka cluster that the records come from. */
   clusterId(): Promise<string>;
+  /**
+   * Resolves with the offsets of the consumer group, for those of the partitions that have one. An offset that a task
+   * has committed has a leader epoch, and one that a tool has set has none.
+   */
+  committedOffsets(partitions: readonly TopicPartition[]): Promise<LogPosition[]>;
   /** Resolves with the number of a topic's partitions, including those of other tasks. */
   partitionCount(topic: string): Promise<number>;
 }
@@ -32,8 +37,8 @@ export interface SinkTaskContext<Table extends PluginSettings> extends Connector
 /** A position that is no longer in its log. `offset` is the position before the reset. */
 export interface PositionReset extends PartitionOffset {
   /**
-   * What has happened. `truncated` means that an unclean election has removed records that the task had received.
-   * `out-of-range` usually means that retention has deleted records that it had not received.
+   * What has happened. `truncated` means that an unclean election or a restore has removed records that the task had
+   * received. `out-of-range` usually means that retention has deleted records that it had not received.
    */
   readonly reason: 'recreated' | 'truncated' | 'out-of-range';
 }
@@ -48,7 +53,7 @@ type OffsetsOrNothing = void | Promise<void> | readonly LogPosition[] | Promise<
 export interface SinkTask {
   /**
    * Called when partitions are assigned, before their first records. A task that stores offsets in the external system
-   * returns the offsets to resume from. If they have a topic ID and a leader epoch, the worker checks both.
+   * returns the offsets to resume from. The worker checks their topic ID, leader epoch and last record.
    */
   onAssigned?(partitions: readonly TopicPartition[]): OffsetsOrNothing;
   /**

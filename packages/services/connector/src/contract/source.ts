@@ -31,6 +31,18 @@ export interface SourceBatch extends SourceRecord {
  */
 export type SourceItem = SourceRecord | SourceBatch | SourcePosition | TransactionEnd;
 
+/** The identity and size of a topic. */
+export interface TopicState {
+  /** The ID of the Kafka cluster. */
+  readonly clusterId: string;
+  /** The name of the topic, after any transforms. */
+  readonly name: string;
+  /** The ID of the topic, which changes if it is deleted and created again. */
+  readonly topicId: string;
+  /** The number of its partitions. */
+  readonly partitionCount: number;
+}
+
 /** The context that a source task receives. */
 export interface SourceTaskContext<Table extends PluginSettings> extends ConnectorContext<Table> {
   /** The number of the task within its connector, from 0. */
@@ -44,6 +56,12 @@ export interface SourceTaskContext<Table extends PluginSettings> extends Connect
   readonly acceptsBatches: boolean;
   /** Returns the stored offset of each source partition, or undefined for a partition without a stored offset. */
   storedOffsets(partitions: readonly SourceKey[]): Promise<(SourceKey | undefined)[]>;
+  /**
+   * Describes the topics of the task's records, with undefined for one that does not exist. Once a transform has routed
+   * a topic's record elsewhere, the result describes that destination. It rejects if Kafka does not respond in ten
+   * seconds.
+   */
+  describeTopics(topics: readonly string[]): Promise<(TopicState | undefined)[]>;
   /** Asks the worker to store the offsets soon, instead of after `offset.flush.interval.ms`. */
   requestCommit(): void;
   /** Ends the task as a retriable error does: the worker stores its offsets, and starts it again after a backoff. */

@@ -90,6 +90,17 @@ export interface LogPosition extends PartitionOffset {
   readonly topicId?: string | undefined;
   /** The leader epoch of the record. In a commit, it is that of the record before `offset`. Undefined if unknown. */
   readonly leaderEpoch?: number | undefined;
+  /**
+   * The offset and original timestamp of the last record before a stored position. A log that was restored from a
+   * backup can repeat its leader epochs, and is recognized by a newer record at this offset.
+   */
+  readonly lastRecord?: { readonly offset: number; readonly timestamp: number } | undefined;
+}
+
+/** Where a record of a sink comes from. */
+export interface RecordOrigin extends LogPosition {
+  /** The record's timestamp in milliseconds, from before any transform. */
+  readonly timestamp?: number | undefined;
 }
 
 /** A record that a sink task receives. */
@@ -98,7 +109,7 @@ export interface SinkRecord extends ConnectRecord {
    * The record's original topic, partition and offset, from before any transform. Offsets are committed for this
    * partition.
    */
-  readonly origin: LogPosition;
+  readonly origin: RecordOrigin;
   /** Who set the timestamp: the producer (CreateTime) or the broker (LogAppendTime). */
   readonly timestampType: 'CreateTime' | 'LogAppendTime';
 }

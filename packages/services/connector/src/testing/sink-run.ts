@@ -47,6 +47,7 @@ export class SinkRun implements AsyncDisposable {
     properties: Properties,
     options: KitOptions & {
       /** The number of partitions of each topic. Default: 1. */ readonly partitionCount?: number;
+      /** The offsets of the consumer group. Default: none. */ readonly committed?: readonly LogPosition[];
     } = {},
   ): Promise<SinkRun> {
     const run = new SinkRun();
@@ -55,6 +56,8 @@ export class SinkRun implements AsyncDisposable {
       taskId: 0,
       flushDeadLetters: async () => {},
       clusterId: async () => 'test',
+      committedOffsets: async (partitions) =>
+        options.committed?.filter((one) => partitions.map(keyOf).includes(keyOf(one))) ?? [],
       partitionCount: async () => options.partitionCount ?? 1,
       reject: (record, error) => {
         if (properties['errors.tolerance'] !== 'all') throw error;

@@ -2,7 +2,7 @@
 
 import { StateError } from '@skarab/base';
 import { RetriableError } from '../contract/errors.ts';
-import type { SourceConnector, SourceItem, SourceTask } from '../contract/source.ts';
+import type { SourceConnector, SourceItem, SourceTask, TopicState } from '../contract/source.ts';
 import { stringifyJson } from '../data/json.ts';
 import type { SourcePosition, SourceRecord } from '../data/record.ts';
 import type { PluginSettings, Properties } from '../settings/setting.ts';
@@ -16,6 +16,8 @@ export interface SourceRunOptions extends KitOptions {
   readonly isExactlyOnce?: boolean;
   /** Whether the task is told that it may yield whole batches. Default: false. */
   readonly acceptsBatches?: boolean;
+  /** Returns what the task is told about a topic. Default: no topic exists. */
+  readonly describeTopic?: (topic: string) => TopicState | undefined;
 }
 
 const byPartition = (positions: readonly SourcePosition[]): Map<string, SourcePosition> =>
@@ -68,6 +70,7 @@ export class SourceRun implements AsyncDisposable {
       isExactlyOnce: options.isExactlyOnce ?? false,
       acceptsBatches: options.acceptsBatches ?? false,
       storedOffsets: async (partitions) => partitions.map((key) => run.#stored.get(stringifyJson(key))?.sourceOffset),
+      describeTopics: async (topics) => topics.map((topic) => options.describeTopic?.(topic)),
       requestCommit: () => {},
       restart: (reason) => run.#stop.abort(new RetriableError(reason)),
     });

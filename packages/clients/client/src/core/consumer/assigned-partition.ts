@@ -8,6 +8,7 @@
 import type { Uuid } from '@skarab/base';
 import type { ConsumerRecord, RecordSource } from './consumer-record.ts';
 import { FetchedRecords, type Position } from './fetched-records.ts';
+import type { LastRecord } from './last-record.ts';
 import { Lifetime } from './lifetime.ts';
 
 export type AnyRecord = ConsumerRecord<unknown, unknown>;
@@ -89,6 +90,10 @@ export class AssignedPartition {
   replica: { readonly nodeId: number; readonly untilMs: number } | undefined;
   /** The ID of the topic that the position belongs to. After a seek, it is undefined until the first response. */
   topicId: Uuid | undefined;
+  /** The last record before `fetchPosition`, or undefined if it is unknown. */
+  lastRecord: LastRecord | undefined;
+  /** Whether the log may have been restored since `lastRecord` was fetched, so that the record is to be checked. */
+  isUnverified = false;
   /** How many responses have lacked offsets that compaction had removed. */
   gaps = 0;
   failures = 0;
@@ -179,6 +184,14 @@ export class AssignedPartition {
     this.start = undefined;
   }
 
+  /** Continues at a position that was stored earlier. The next fetches check that the log is still the same. */
+  resume(position: Position, topicId: Uuid | undefined, lastRecord: LastRecord | undefined): void {
+    this.seek(position);
+    this.topicId = topicId;
+    this.lastRecord = lastRecord;
+    this.isUnverified = true;
+  }
+
   /** Discards the position and the fetched records, so that the consumer looks up a new position. */
   restart(from: Start['from']): void {
     this.#drop();
@@ -214,6 +227,8 @@ export class AssignedPartition {
   /** Appends the records of a response that was requested from `fetchPosition`. */
   add(records: FetchedRecords): void {
     this.#fetched.push(records);
+    this.lastRecord = records.lastRecord ?? this.lastRecord;
+    this.isUnverified = false;
     if (records.hasGap) this.gaps++;
   }
 
@@ -320,6 +335,7 @@ export class AssignedPartition {
     this.#fetched.length = 0;
     this.fullSinceMs = undefined;
     this.topicId = undefined;
+    this.lastRecord = undefined;
     this.committedOffset = -1;
     this.#committing = undefined;
     this.#seeks++;

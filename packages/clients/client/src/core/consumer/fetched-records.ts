@@ -14,6 +14,7 @@ import {
   wholeBatchSize,
 } from '@skarab/records';
 import { ConsumerRecord, type RecordSource } from './consumer-record.ts';
+import type { LastRecord } from './last-record.ts';
 
 /** The next offset to read, with the leader epoch of the record before it (-1 if unknown). */
 export interface Position {
@@ -42,6 +43,8 @@ export class FetchedRecords {
   readonly end: Position;
   /** Whether compaction has removed records from this part of the log. */
   hasGap = false;
+  /** The end of the last complete batch. Undefined if there is none. */
+  lastRecord: LastRecord | undefined;
   readonly #source: RecordSource;
   readonly #bytes: Uint8Array;
   readonly #checksCrcs: boolean;
@@ -191,14 +194,15 @@ export class FetchedRecords {
   #findEnd(): Position {
     const bytes = this.#bytes;
     let end = this.#next;
-    for (;;) {
-      const size = wholeBatchSize(bytes, this.#endAt);
-      if (size < 0) return end;
-      const batch = batchAt(bytes, this.#endAt);
+    let batch: RecordBatch | undefined;
+    for (let size = wholeBatchSize(bytes, 0); size >= 0; size = wholeBatchSize(bytes, this.#endAt)) {
+      batch = batchAt(bytes, this.#endAt);
       this.hasGap ||= batch.nextOffset - batch.recordCount > Math.min(end.offset, batch.baseOffset);
       end = { offset: Math.max(end.offset, batch.nextOffset), epoch: batch.partitionLeaderEpoch };
       this.#endAt += size;
     }
+    this.lastRecord = batch && { offset: batch.lastOffset, timestamp: batch.maxTimestamp };
+    return end;
   }
 
   /** Opens the next batch that contains records for the application. Skips control batches and aborted batches. */

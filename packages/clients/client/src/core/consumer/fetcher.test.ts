@@ -20,7 +20,7 @@ import {
 import { buildBatch } from '@skarab/records';
 import { AssignedPartition } from './assigned-partition.ts';
 import { Assignment } from './assignment.ts';
-import { Fetcher, type FetcherSettings } from './fetcher.ts';
+import { type FetchEvents, Fetcher, type FetcherSettings } from './fetcher.ts';
 
 type FetchCall = BrokerCall<FetchRequest, FetchResponse>;
 
@@ -46,7 +46,7 @@ class Scene {
   readonly fetcher: Fetcher;
   nowMs = 0;
 
-  constructor(partitions: number, leaderEpoch = 5) {
+  constructor(partitions: number, leaderEpoch = 5, more: Partial<FetchEvents> = {}) {
     this.lead(1, leaderEpoch, partitions);
     this.fetcher = new Fetcher(settings, this.metadata, this.assignment, seededRandom(1), {
       onError: (partition, { code }) => this.events.push(`error ${partition.partition} ${code}`),
@@ -56,6 +56,7 @@ class Scene {
         this.events.push(`truncated ${partition.partition} ${offset} ${epoch}`);
         partition.seek({ offset, epoch });
       },
+      ...more,
     });
     for (let partition = 0; partition < partitions; partition++) this.add(partition);
   }
@@ -102,12 +103,12 @@ function asked({ request }: FetchCall): string[] {
   return request.topics.flatMap(({ partitions }) => partitions.map((one) => `${one.partition}@${one.fetchOffset}`));
 }
 
-function records(baseOffset: number, count: number, size = 10): Uint8Array {
+function records(baseOffset: number, count: number, size = 10, timestamp = 0): Uint8Array {
   const value = Buffer.alloc(size);
   return buildBatch({
     baseOffset,
     partitionLeaderEpoch: 5,
-    records: Array.from({ length: count }, () => ({ timestamp: 0, key: null, value })),
+    records: Array.from({ length: count }, () => ({ timestamp, key: null, value })),
   });
 }
 
@@ -267,3 +268,22 @@ test('reports what the application must know', () => {
   scene.respond(scene.call(), [{ partitionIndex: 0, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }]);
   assert.deepEqual(scene.events, ['error 0 TOPIC_AUTHORIZATION_FAILED']);
 });
+
+for (const [name, data, isReplaced] of [
+  ['a newer record', { records: records(11, 4, 10, 1) }, true],
+  ['the same record', { records: records(10, 3) }, false],
+  ['a compacted record', { records: records(13, 1, 10, 1) }, false],
+  ['a deleted record', { errorCode: ErrorCode.OFFSET_OUT_OF_RANGE }, false],
+] as const)
+  test(`after a lost session, ${name} at the last offset is ${isReplaced ? 'a' : 'no'} sign of a restore`, () => {
+    const scene: Scene = new Scene(1, 5, { onReplaced: () => scene.events.push('replaced') });
+    scene.respond(scene.call(), [{ records: records(10, 3) }]);
+    scene.partition(0).takeFinished(3);
+    scene.call().onResponse(newFetchResponse({ errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND }), 0);
+    const recheck = scene.call();
+    assert.deepEqual(asked(recheck), ['0@12']);
+    scene.respond(recheck, [data]);
+    assert.deepEqual(scene.events, isReplaced ? ['replaced'] : []);
+    assert.equal(scene.partition(0).hasRecords, false);
+    if (!isReplaced) assert.deepEqual(asked(scene.call()), ['0@13']);
+  });

@@ -16,6 +16,9 @@
  * - The topic was deleted and created again, so its offsets start from 0. Java's consumers keep their position in this
  *   case, and skip as many records as they had read before.
  *
+ * A log that was restored from a backup can pass both checks. For a caller with `onReplaced`, the fetcher therefore
+ * reads the last record again after it has lost its session with a broker.
+ *
  * The reset waits until the application has processed the records that are already fetched. Otherwise, those records
  * would be skipped.
  *
@@ -43,6 +46,7 @@ import { type ClientError, clientError } from '../../client-error.ts';
 import type { AssignedPartition } from './assigned-partition.ts';
 import { type Assignment, nameOf } from './assignment.ts';
 import { FetchedRecords, type Position } from './fetched-records.ts';
+import { isReplaced, type LastRecord } from './last-record.ts';
 
 export interface FetcherSettings {
   readonly fetchMinBytes: number;
@@ -74,6 +78,8 @@ export interface FetchEvents {
   onRecreated(partition: AssignedPartition): void;
   /** Called when an unclean election has lost records before the position. The position is now `to`. */
   onTruncated(partition: AssignedPartition, to: Position): void;
+  /** Called when the log has other records than those that were fetched, from an unknown offset on. */
+  onReplaced?(partition: AssignedPartition): void;
 }
 
 /** A partition in a Fetch request, with its position at the time when the request was built. */
@@ -81,6 +87,8 @@ interface Requested {
   readonly partition: AssignedPartition;
   readonly position: Position;
   readonly leader: PartitionLeader;
+  /** The record that the request fetches again, instead of the records at the position. */
+  readonly recheck: LastRecord | undefined;
 }
 
 interface Broker {
@@ -154,7 +162,10 @@ export class Fetcher {
       if (this.#isFull(partition, bufferedBytes, nowMs))
         broker.fullForMs = Math.max(broker.fullForMs, nowMs - partition.fullSinceMs!);
       else if (partition.retryAtMs > nowMs) wakeAtMs = Math.min(wakeAtMs, partition.retryAtMs);
-      else broker.ready.push({ partition, position: partition.fetchPosition, leader });
+      else {
+        const recheck = partition.isUnverified && this.#events.onReplaced ? partition.lastRecord : undefined;
+        broker.ready.push({ partition, position: partition.fetchPosition, leader, recheck });
+      }
     }
 
     const calls: BrokerCall<FetchRequest, FetchResponse>[] = [];
@@ -216,9 +227,9 @@ export class Fetcher {
         topicId,
         partition,
         currentLeaderEpoch,
-        fetchOffset: one.position.offset,
+        fetchOffset: (one.recheck ?? one.position).offset,
         // Send the epoch only to the leader, because a lagging follower rejects an epoch that it has not reached.
-        lastFetchedEpoch: broker.nodeId === one.leader.nodeId ? one.position.epoch : -1,
+        lastFetchedEpoch: broker.nodeId === one.leader.nodeId && one.recheck === undefined ? one.position.epoch : -1,
         logStartOffset: -1,
         maxBytes: this.#settings.maxPartitionFetchBytes,
       });
@@ -251,6 +262,7 @@ export class Fetcher {
   #onFailure(broker: Broker, ready: readonly Requested[], error: KafkaError, nowMs: number): void {
     broker.isBusy = false;
     broker.session.onFailure();
+    this.#onSessionLost(broker);
     broker.retryAtMs = nowMs + this.#backoff.delayMs(broker.failures++);
     for (const { partition } of ready) {
       partition.replica = undefined;
@@ -258,10 +270,17 @@ export class Fetcher {
     }
   }
 
+  #onSessionLost({ nodeId }: Broker): void {
+    for (const one of this.#events.onReplaced ? this.#assignment : [])
+      one.isUnverified ||=
+        (one.replica ?? this.#metadata.leaderOf(one.topic, one.partition) ?? { nodeId }).nodeId === nodeId;
+  }
+
   #onResponse(broker: Broker, requested: ReadonlyMap<string, Requested>, response: FetchResponse, nowMs: number): void {
     broker.isBusy = false;
     broker.retryAtMs = nowMs + response.throttleTimeMs;
     if (!broker.session.onResponse(response.errorCode, response.sessionId)) {
+      this.#onSessionLost(broker);
       const isExpected = response.errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND;
       if (!isExpected) broker.retryAtMs = nowMs + this.#backoff.delayMs(broker.failures++);
       for (const { leader } of isExpected ? [] : requested.values()) this.#metadata.markStale(leader);
@@ -298,12 +317,17 @@ export class Fetcher {
     { nodeEndpoints }: FetchResponse,
     nowMs: number,
   ): void {
-    const { partition, leader, position } = requested;
+    const { partition, leader, position, recheck } = requested;
     const { errorCode } = data;
     const hasTopic = errorCode === ErrorCode.NONE || errorCode === ErrorCode.OFFSET_OUT_OF_RANGE;
     if (hasTopic && isOtherTopic(partition.topicId, leader.topicId)) {
       if (partition.isProcessed) this.#events.onRecreated(partition);
       else this.#retryLater(partition, nowMs);
+      return;
+    }
+
+    if (hasTopic && recheck !== undefined) {
+      this.#onRechecked(requested, data, nowMs);
       return;
     }
 
@@ -378,6 +402,19 @@ export class Fetcher {
     } catch (error) {
       this.#fail(partition, error);
     }
+  }
+
+  /**
+   * Compares the last record with the log. Without that record, the next fetch goes on to check the position itself.
+   */
+  #onRechecked({ partition, position, recheck }: Requested, data: FetchResponsePartitionData, nowMs: number): void {
+    const { records, preferredReadReplica: nodeId } = data;
+    if (partition.lastRecord !== recheck) return;
+    if (nodeId >= 0) partition.replica = { nodeId, untilMs: nowMs + this.#settings.metadataMaxAgeMs };
+    else if (!(records instanceof Uint8Array && isReplaced(recheck!, position.epoch, records)))
+      partition.isUnverified = false;
+    else if (partition.isProcessed) this.#events.onReplaced!(partition);
+    else this.#retryLater(partition, nowMs);
   }
 
   #retryLater(partition: AssignedPartition, nowMs: number): void {

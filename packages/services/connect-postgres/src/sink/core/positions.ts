@@ -37,6 +37,12 @@ export class Positions {
     return this.#known.get(keyOf(partition))?.stored;
   }
 
+  /** Returns what a position keeps from the stored one if only records without rows lie between them. */
+  inheritedBy(next: TopicPartition): Pick<StoredPosition, 'sourceLsn' | 'lastRecord'> {
+    const { stored, isReset } = this.#known.get(keyOf(next)) ?? {};
+    return { sourceLsn: stored?.sourceLsn, lastRecord: isReset ? undefined : stored?.lastRecord };
+  }
+
   onReceived(origin: LogPosition): void {
     const known = this.#known.get(keyOf(origin));
     if (known !== undefined) known.first ??= origin;
