@@ -88,7 +88,7 @@ export {
   type WindowQuery,
 } from './host/query-types.ts';
 export { type Streams, startStreams, type TaskStatus } from './host/streams.ts';
-export type { RestoreProgress, StreamsEvent, TaskPhase } from './host/streams-events.ts';
+export type { CheckCode, RestoreProgress, StreamsEvent, TaskPhase, WarningCode } from './host/streams-events.ts';
 export type { StreamsOptions } from './host/streams-options.ts';
 export type { MemberAddress } from './host/streams-settings.ts';
 export { TestDriver, type TestDriverOptions, type TestInput, type TestOutput } from './testing/index.ts';

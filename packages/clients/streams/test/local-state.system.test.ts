@@ -133,6 +133,6 @@ test('ends and keeps its disk if a changelog is deleted while it runs, until it 
   await assert.rejects(run(), { code: 'CHANGELOG_DELETED' });
   assert.equal(first.metric('state.dropped.total'), 0);
 
-  await admin.deleteTopics(CHANGELOG);
+  await admin.alterGroupOffsets('app', { topic: 'in', partition: 0, offset: 1 });
   assert.deepEqual(await rowsOf(await start(tableOf().app)), {});
 });

@@ -140,3 +140,7 @@ export function lines(...values: readonly string[]): { key: string; value: strin
 export function protocolOf({ events }: RunningMember): string | undefined {
   return events.find((event) => event.type === 'joined')?.protocol;
 }
+
+export function warningsOf({ events }: RunningMember): string[] {
+  return events.flatMap((event) => (event.type === 'warning' ? [event.code] : []));
+}

@@ -1,39 +1,21 @@
 /**
  * Ends the application if one of its changelogs is deleted while it runs (KAFKA-10357).
  *
- * A changelog that was deleted while the application was stopped means a reset, and the local state is then dropped. No
- * reset is possible while it runs. Suppose that a count is 500 at input offset 900, and the changelog is deleted and
- * created again. A task that dropped its disk would count on from 0 at offset 900, and nobody would notice.
- *
- * So the member remembers the topic ID of each changelog, and fails if it changes. It also notes the new ID on its
- * disk, because a supervisor will restart the process. A reset deletes the changelog once more, which makes that note
- * void.
+ * Suppose that a count is 500 at input offset 900, and the changelog is deleted and created again. A task that dropped
+ * its disk would count on from 0 at offset 900, and nobody would notice. So the member remembers the topic ID of each
+ * changelog, and fails if it changes. The next process learns of that from the offsets; see changelog-stamps.ts.
  */
-import { KafkaError, type Timer, type Uuid } from '@skarab/base';
-import type { ClientContext } from '@skarab/client/internal';
-import { ErrorCode, metadataApi, newMetadataRequest, newMetadataRequestTopic } from '@skarab/protocol';
-import type { Engine } from '../engines/engine.ts';
+import { type Clock, KafkaError, sleep, type Uuid } from '@skarab/base';
+import type { TopicInspector } from './topic-inspector.ts';
 
 const CHECK_MS = 10_000;
 
-/** The note is an empty database with this name. */
-const noteOf = (topicId: Uuid): string => `recreated-${topicId}`;
-
 export class ChangelogGuard {
-  readonly #context: ClientContext;
-  readonly #engine: Engine;
-  readonly #fail: (error: unknown) => void;
+  readonly #topics: TopicInspector;
   readonly #known = new Map<string, Uuid>();
-  readonly #notes: Promise<string[]>;
-  #noted: Promise<void> | undefined;
-  #timer: Timer | undefined;
-  #isClosed = false;
 
-  constructor(context: ClientContext, engine: Engine, fail: (error: unknown) => void) {
-    this.#context = context;
-    this.#engine = engine;
-    this.#fail = fail;
-    this.#notes = engine.list();
+  constructor(topics: TopicInspector) {
+    this.#topics = topics;
   }
 
   /**
@@ -41,53 +23,37 @@ export class ChangelogGuard {
    *
    * @throws KafkaError with the code CHANGELOG_DELETED.
    */
-  async check(topic: string, topicId: Uuid): Promise<void> {
-    const isNoted = (await this.#notes).includes(noteOf(topicId));
-    if (!isNoted && (this.#known.get(topic) ?? topicId) === topicId) {
+  check(topic: string, topicId: Uuid): void {
+    if ((this.#known.get(topic) ?? topicId) === topicId) {
       this.#known.set(topic, topicId);
-      this.#watch();
       return;
     }
-
-    this.#noted ??= this.#engine.open(noteOf(topicId), []).then((note) => note.close());
-    await this.#noted;
-    const advice = 'reset the application, or delete the state directories to go on with empty state';
+    const advice = "reset the application, or start it with tolerate: ['CHANGELOG_DELETED'] to go on with empty state";
     const text = `${topic} was deleted while the application was running, so the local state is the only copy (${advice})`;
     throw new KafkaError('CHANGELOG_DELETED', text);
   }
 
   /**
-   * Requests the IDs of changelogs, because cached metadata may be stale, and checks them.
+   * Requests the IDs of changelogs, checks them, and returns them.
    *
    * @throws KafkaError with the code CHANGELOG_DELETED, or a retriable one if a changelog is missing.
    */
-  async verify(names: readonly string[]): Promise<void> {
-    const request = newMetadataRequest({
-      topics: names.map((name) => newMetadataRequestTopic({ name })),
-      allowAutoTopicCreation: false,
-    });
-    const { topics } = await this.#context.cluster.sendToAny(metadataApi, request);
-    for (const { name, topicId, errorCode } of topics)
-      if (errorCode === ErrorCode.NONE) await this.check(name!, topicId);
-    const missing = topics.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
-    if (missing !== undefined)
-      throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `${missing.name} is missing`, { retriable: true });
+  async verify(names: readonly string[]): Promise<ReadonlyMap<string, Uuid>> {
+    for (const [name, { topicId }] of await this.#topics.describeAll(names)) this.check(name, topicId);
+    return this.#known;
   }
 
-  close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
-  }
-
-  /** Checks regularly, because a running task does not read its changelog, and its producer would just write on. */
-  #watch(): void {
-    if (this.#isClosed) return;
-    this.#timer ??= this.#context.clock.after(CHECK_MS, () => {
-      this.#timer = undefined;
-      this.#watch();
-      this.verify([...this.#known.keys()]).catch((error: KafkaError) => {
-        if (error.code === 'CHANGELOG_DELETED') this.#fail(error);
-      });
-    });
+  /**
+   * Checks until the signal aborts, because a running task does not read its changelog, and its producer would just
+   * write on.
+   *
+   * @throws KafkaError with the code CHANGELOG_DELETED.
+   */
+  async watch(clock: Clock, signal: AbortSignal): Promise<void> {
+    while (this.#known.size > 0 && !signal.aborted) {
+      await sleep(clock, CHECK_MS, signal);
+      const found = signal.aborted ? [] : await this.#topics.describe([...this.#known.keys()]).catch(() => []);
+      for (const [name, { topicId }] of found) this.check(name, topicId);
+    }
   }
 }

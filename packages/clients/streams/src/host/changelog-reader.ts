@@ -35,7 +35,8 @@ import type { RestoreProgress } from './streams-events.ts';
 import type { StreamsConfig } from './streams-options.ts';
 import type { StreamsTelemetry } from './streams-telemetry.ts';
 import { type Checkpoint, checkpointOf, type StoreState, type TaskState } from './task-state.ts';
-import { TombstoneCheck } from './tombstone-check.ts';
+import { explainGap } from './tombstone-check.ts';
+import type { TopicInspector } from './topic-inspector.ts';
 
 /** One partition of the changelog of a store. */
 export interface Changelog {
@@ -70,6 +71,7 @@ interface Restore extends Changelog {
 interface ReaderDependencies {
   readonly stateManager: StateManager;
   readonly guard: ChangelogGuard;
+  readonly topics: TopicInspector;
   readonly telemetry: StreamsTelemetry;
   readonly config: StreamsConfig;
 }
@@ -83,7 +85,7 @@ export class ChangelogReader {
   readonly #config: StreamsConfig;
   readonly #telemetry: StreamsTelemetry;
   readonly #guard: ChangelogGuard;
-  readonly #tombstones: TombstoneCheck;
+  readonly #topics: TopicInspector;
   /**
    * The checkpoints of stores that are being loaded for the first time. Gaps do not make them start again, because the
    * next attempt would meet the same gaps.
@@ -94,7 +96,7 @@ export class ChangelogReader {
   constructor(
     cluster: Cluster,
     options: ConsumerOptions<never, never>,
-    { stateManager, guard, telemetry, config }: ReaderDependencies,
+    { stateManager, guard, topics, telemetry, config }: ReaderDependencies,
   ) {
     const mismatch = (what: string) => (assigned: AssignedPartition) =>
       this.#restores.get(assigned)?.end(new CorruptedStateError(`${nameOf(assigned)} ${what}`));
@@ -110,7 +112,7 @@ export class ChangelogReader {
       onStepped: () => this.#step(),
     });
     this.#guard = guard;
-    this.#tombstones = new TombstoneCheck(cluster, this.#reader.context);
+    this.#topics = topics;
   }
 
   /**
@@ -165,7 +167,7 @@ export class ChangelogReader {
     if (changelog.store.plan.changelogConfigs !== undefined) {
       // An empty changelog is never fetched, so nothing else would reveal that the cached topic ID is stale.
       if (latest === 0) await this.#guard.verify([place.topic]);
-      await this.#guard.check(place.topic, topicId);
+      this.#guard.check(place.topic, topicId);
     }
     signal.throwIfAborted();
 
@@ -199,7 +201,6 @@ export class ChangelogReader {
   }
 
   close(): Promise<void> {
-    this.#guard.close();
     return this.#reader.close();
   }
 
@@ -274,7 +275,7 @@ export class ChangelogReader {
     const position = assigned.position!.offset;
     const loads = loadSchemas(restore.store.plan, records);
     if (assigned.gaps > restore.gaps && !this.#fresh.has(restore.checkpoint))
-      loads.push(this.#tombstones.onGap(assigned.topic, restore.checkpoint));
+      loads.push(this.#checkGap(assigned, restore.checkpoint));
     restore.gaps = assigned.gaps;
     restore.isWaiting = loads.length > 0;
 
@@ -287,6 +288,11 @@ export class ChangelogReader {
           this.wake();
         })
         .catch(restore.end);
+  }
+
+  async #checkGap(assigned: AssignedPartition, { syncedAtMs = Number.NEGATIVE_INFINITY }: Checkpoint): Promise<void> {
+    const reason = await explainGap(this.#topics, assigned, this.#reader.context.clock.nowMs() - syncedAtMs);
+    if (reason !== undefined) throw new CorruptedStateError(reason);
   }
 
   /**

@@ -123,8 +123,12 @@ export class GroupSession {
    * @throws ClientError
    * @throws the signal's abort reason.
    */
-  committed(partitions: readonly TopicPartition[], signal: AbortSignal): Promise<Map<string, CommittedPosition>> {
-    return this.#offsets.fetch(partitions, { timeoutMs: this.#dependencies.timeoutMs, signal });
+  committed(
+    partitions: readonly TopicPartition[],
+    signal: AbortSignal,
+    timeoutMs: number = this.#dependencies.timeoutMs,
+  ): Promise<Map<string, CommittedPosition>> {
+    return this.#offsets.fetch(partitions, { timeoutMs, signal });
   }
 
   /**

@@ -19,7 +19,7 @@ import { nameOf } from '@skarab/client/internal';
 import { isForeignMetadata } from '../core/formats/commit-metadata.ts';
 import { type AssignedTask, taskName } from '../core/runtime/assignment.ts';
 import type { TaskOffset } from '../core/task/task-ports.ts';
-import type { Subtopology } from '../core/topology/plan.ts';
+import { inputsOf, type Subtopology } from '../core/topology/plan.ts';
 import type { WantedInput } from './input-reader.ts';
 import type { MemberDependencies } from './member-dependencies.ts';
 import { attemptWithState } from './restore-retries.ts';
@@ -49,6 +49,7 @@ export class HostedTask {
   #restoring: AbortController | undefined;
   /** The result of the restoration. It is set only between the end of the restoration and `begin`. */
   #start: TaskStart | undefined;
+  #hasRun = false;
 
   constructor(dependencies: MemberDependencies, id: AssignedTask) {
     this.id = id;
@@ -74,11 +75,15 @@ export class HostedTask {
    */
   restore(): void {
     if (this.#restoring !== undefined) return;
+    const { checks } = this.#dependencies;
     const isActive = this.id.role === 'active';
     this.#restoring = new AbortController();
     this.#enter(isActive ? 'restoring' : 'running');
-    const attempt = (state: TaskState | undefined, signal: AbortSignal): Promise<void> => {
+    const attempt = async (state: TaskState | undefined, signal: AbortSignal): Promise<void> => {
       this.state = state;
+      await checks.passed;
+      if (isActive && !this.#hasRun) await checks.checkDrained();
+      signal.throwIfAborted();
       return isActive ? this.#prepare(state, signal) : this.#follow(state, signal);
     };
     const onCorrupted = (): void => {
@@ -92,6 +97,7 @@ export class HostedTask {
   begin(dependencies: RunDependencies): void {
     const start = this.#start!;
     this.#start = undefined;
+    this.#hasRun = true;
     this.run = new TaskRun(this.#dependencies, start, dependencies);
     for (const { topic, partition, offset, lostOffset } of start.inputs) {
       if (lostOffset === undefined) continue;
@@ -126,9 +132,9 @@ export class HostedTask {
    */
   async #prepare(state: TaskState | undefined, signal: AbortSignal): Promise<void> {
     const { changelogReader, inputs, config, wake } = this.#dependencies;
-    const { sourceTopics, repartitionSources, nodes } = this.#subtopology;
+    const { sourceTopics, nodes } = this.#subtopology;
     const { partition } = this.id;
-    const all = [...sourceTopics, ...repartitionSources.map(({ name }) => name)];
+    const all = inputsOf(this.#subtopology);
 
     // Skip input topics that lack this task's partition. Merged input topics may have different partition counts.
     const counts = await Promise.all(all.map((topic) => this.#partitionCountOf(topic)));

@@ -4,6 +4,8 @@ import type { Plan } from '../core/topology/plan.ts';
 import type { ChangelogReader } from './changelog-reader.ts';
 import type { GroupSession } from './group-session.ts';
 import type { InputReader } from './input-reader.ts';
+import type { StartChecks } from './start-checks.ts';
+import type { TopicInspector } from './topic-inspector.ts';
 import type { StateManager } from './state-manager.ts';
 import type { StreamsConfig } from './streams-options.ts';
 import type { StreamsTelemetry } from './streams-telemetry.ts';
@@ -17,6 +19,8 @@ export interface MemberDependencies {
   readonly changelogReader: ChangelogReader;
   readonly inputs: InputReader;
   readonly group: GroupSession;
+  readonly topics: TopicInspector;
+  readonly checks: StartChecks;
   /** Wakes the task loop to check for work. */
   readonly wake: () => void;
   /** Makes the task loop abort the work since the last commit, and process those records again. */

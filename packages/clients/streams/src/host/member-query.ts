@@ -13,7 +13,7 @@ import type {
   WindowReader,
 } from '../core/state/store-types.ts';
 import { samplePartitionKeys, serializePartitionKey } from '../core/state/windowed-entries.ts';
-import type { StorePlan, Subtopology } from '../core/topology/plan.ts';
+import { inputsOf, type StorePlan, type Subtopology } from '../core/topology/plan.ts';
 import { findPartitioner, type KeyPartitioner, PARTITIONERS } from './key-placement.ts';
 import type { Member } from './member.ts';
 import { type KeyOwner, NotOwnerError, type QueryOptions } from './query-types.ts';
@@ -192,22 +192,17 @@ export class MemberQuery {
   async #taskCount(): Promise<number> {
     const { cluster } = this.#member.dependencies.inputs.reader.context;
     const { timeoutMs = DEFAULT_TIMEOUT_MS } = this.#options;
-    const inputs = this.#inputs();
+    const inputs = inputsOf(this.#subtopology!);
     for (const topic of inputs)
       if (cluster.metadata.partitionCountOf(topic) === 0) await cluster.leaderOf(topic, 0, timeoutMs);
     return Math.max(...inputs.map((topic) => cluster.metadata.partitionCountOf(topic)));
-  }
-
-  #inputs(): string[] {
-    const { sourceTopics, repartitionSources } = this.#subtopology!;
-    return [...sourceTopics, ...repartitionSources.map(({ name }) => name)];
   }
 
   #ownerOf(partition: number): KeyOwner {
     if (this.#subtopology === undefined) return { partition, isLocal: true, active: undefined, standbys: [] };
     const { target, endpoints } = this.#member.dependencies.group.member;
     const key = keyOf({ subtopology: this.#subtopology.id, partition, role: 'active' });
-    const inputs = this.#inputs();
+    const inputs = inputsOf(this.#subtopology);
     const having = (role: 'activePartitions' | 'standbyPartitions') =>
       endpoints
         .filter((member) =>

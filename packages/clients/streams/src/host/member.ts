@@ -25,6 +25,8 @@ import { RejectedRecords } from './rejected-records.ts';
 import { RepartitionPurger } from './repartition-purger.ts';
 import { RoutedTargets } from './routed-targets.ts';
 import { checkSinks } from './sink-check.ts';
+import { StartChecks } from './start-checks.ts';
+import { TopicInspector } from './topic-inspector.ts';
 import { StateManager } from './state-manager.ts';
 import type { StreamsConfig } from './streams-options.ts';
 import { parseAddress } from './streams-settings.ts';
@@ -52,7 +54,7 @@ export class Member {
   readonly querySerdes: QuerySerdes;
   /** The partitioners that queries have found for the keys of stores. */
   readonly partitioners: Map<StorePlan, { partitioner: KeyPartitioner | undefined; untilMs: number }> = new Map();
-  /** Resolves once the member has joined the group and its producer is ready. */
+  /** Resolves once the member has joined the group, its checks have passed, and its producer is ready. */
   readonly joined: Promise<void>;
   /** Resolves when the member has shut down. Rejects with the fatal error if there was one. */
   readonly ended: Promise<void>;
@@ -113,7 +115,7 @@ export class Member {
       targets,
       createCollector,
     });
-    this.joined = this.#joining.promise.then(() => this.loop.opened);
+    this.joined = dependencies.checks.passed.then(() => this.loop.opened);
     this.ended = this.#run();
   }
 
@@ -163,9 +165,12 @@ export class Member {
     };
 
     const stateManager = new StateManager({ ...context, engine, config, telemetry, onWritten, fail });
+    const topics = new TopicInspector(cluster, context);
+    const guard = new ChangelogGuard(topics);
     const changelogReader: ChangelogReader = new ChangelogReader(cluster, fetching('restore-consumer'), {
       stateManager,
-      guard: new ChangelogGuard(context, engine, fail),
+      guard,
+      topics,
       telemetry,
       config,
     });
@@ -194,7 +199,9 @@ export class Member {
       onChanged,
       fail,
     });
-    return { plan, config, context, telemetry, stateManager, changelogReader, inputs, group, wake, interrupt, fail };
+    const shared = { plan, config, context, telemetry, inputs, group, topics };
+    const checks = new StartChecks(shared, guard, this.#ending.signal);
+    return { ...shared, checks, stateManager, changelogReader, wake, interrupt, fail };
   }
 
   /** See `ClassicPorts.localStates`. The first call starts reading the disk, which a streams group has no use for. */
@@ -219,7 +226,7 @@ export class Member {
   }
 
   async #run(): Promise<void> {
-    const { config, context, group, plan } = this.dependencies;
+    const { config, context, group, plan, checks } = this.dependencies;
     const keepAlive = new KeepAlive(context.clock);
     const close = (): void => this.close(CLOSE_TIMEOUT_MS);
     let isClean = false;
@@ -230,6 +237,7 @@ export class Member {
       () => group.join(),
       (error: unknown) => this.loop.fail(error),
     );
+    this.#joining.promise.then(() => checks.run()).catch((error: unknown) => this.loop.fail(error));
 
     try {
       await this.loop.run();

@@ -32,6 +32,20 @@ export interface RestoreProgress {
   readonly endOffset: number;
 }
 
+/** The checks that end an application, unless its option `tolerate` names them. */
+export const CHECK_CODES = [
+  'OFFSETS_LOST',
+  'CHANGELOG_DELETED',
+  'CHANGELOG_NOT_COMPACTED',
+  'REPARTITION_NOT_DRAINED',
+] as const;
+
+/** The code of an error that the option `tolerate` can turn into a warning. */
+export type CheckCode = (typeof CHECK_CODES)[number];
+
+/** The code of a `warning` event. */
+export type WarningCode = CheckCode | 'CHANGELOG_RETENTION_TOO_SHORT';
+
 /** Something that has happened in a running application. `message` is a sentence for a log. */
 export type StreamsEvent = { readonly message: string } & (
   | (TaskEvent & { readonly task: string })
@@ -46,6 +60,8 @@ export type StreamsEvent = { readonly message: string } & (
   | { readonly type: 'aborted'; readonly error: Error }
   /** Emitted when the offset of an input partition was out of range, and was reset. */
   | { readonly type: 'offset-reset'; readonly topic: string; readonly partition: number; readonly offset: number }
+  /** The application goes on, but its state or its results may be wrong. */
+  | { readonly type: 'warning'; readonly code: WarningCode }
   /** The member is waiting for its group, or is retrying after an error. */
   | { readonly type: 'waiting' }
 );

@@ -1,5 +1,15 @@
 /** The settings of a streams application. A setting without an equivalent in Java has an empty property name. */
-import { checkedText, choice, integer, type OptionsOf, type SettingsOf, text } from '@skarab/config/settings';
+import {
+  checkedList,
+  checkedText,
+  choice,
+  integer,
+  type OptionsOf,
+  type Setting,
+  type SettingsOf,
+  text,
+} from '@skarab/config/settings';
+import { CHECK_CODES, type CheckCode } from './streams-events.ts';
 
 const MAX_BYTES = Number.MAX_SAFE_INTEGER;
 
@@ -100,6 +110,13 @@ export const streamsSettings = {
    * such records are skipped unless `onError` decides otherwise.
    */
   deadLetters: text('errors.dead.letter.queue.topic.name', undefined),
+  /**
+   * The codes of the checks whose failure is only a `warning` event, and does not end the application. Each accepts
+   * wrong results, so set it for one start only.
+   */
+  tolerate: checkedList('', CHECK_CODES.join(', '), (code) => CHECK_CODES.includes(code as CheckCode)) as Setting<
+    readonly CheckCode[]
+  >,
 };
 
 /** The settings that a streams group takes from the brokers instead. */

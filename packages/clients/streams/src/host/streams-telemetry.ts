@@ -3,11 +3,11 @@
  * (KIP-1076).
  */
 import { channel } from 'node:diagnostics_channel';
-import type { Logger } from '@skarab/base';
+import { KafkaError, type Logger } from '@skarab/base';
 import type { ClientContext } from '@skarab/client/internal';
 import type { Counter, Summary } from '@skarab/telemetry';
 import type { DropReason } from '../core/task/task-ports.ts';
-import type { StreamsEvent } from './streams-events.ts';
+import type { CheckCode, StreamsEvent, WarningCode } from './streams-events.ts';
 import type { StreamsConfig } from './streams-options.ts';
 
 const events = channel('skarab:streams:event');
@@ -38,6 +38,7 @@ export class StreamsTelemetry {
       aborted: metrics.counter('thread.abort'),
       'state-dropped': metrics.counter('state.dropped'),
       'offset-reset': metrics.counter('task.offset.reset'),
+      warning: metrics.counter('thread.warnings'),
       'call-retried': metrics.counter('task.call.retries'),
       'future-timestamp': metrics.counter('task.future.records'),
     };
@@ -57,6 +58,24 @@ export class StreamsTelemetry {
       if (result instanceof Promise) result.catch(this.#fail);
     } catch (error) {
       this.#fail(error);
+    }
+  }
+
+  warn(code: WarningCode, message: string): void {
+    this.report({ type: 'warning', code, message });
+  }
+
+  /**
+   * Handles a check that has failed. If the user tolerates that, it only reports a warning.
+   *
+   * @throws KafkaError with this code.
+   */
+  failCheck(code: CheckCode, problem: string, advice: string): void {
+    const { applicationId, tolerate } = this.#config;
+    if (tolerate.includes(code)) this.warn(code, problem);
+    else {
+      const text = `${problem} (${advice}; to go on anyway, set tolerate: ['${code}'])`;
+      throw new KafkaError(code, `cannot run ${applicationId}: ${text}`);
     }
   }
 

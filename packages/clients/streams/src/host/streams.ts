@@ -124,6 +124,7 @@ export class Streams implements AsyncDisposable {
  * @throws ConfigError
  * @throws KafkaError if a topic is missing.
  * @throws KafkaError if the input topics of a join have different partition counts.
+ * @throws KafkaError with a `CheckCode` if the offsets and the changelogs do not belong together.
  * @throws KafkaError if the brokers cannot be reached.
  * @throws the signal's abort reason.
  * @example

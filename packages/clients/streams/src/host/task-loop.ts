@@ -247,6 +247,7 @@ export class TaskLoop {
         cacheBytes: Math.floor(config.recordCacheBytes / Math.max(1, stateful.length)),
       });
       this.#runs.push(task.run!);
+      if (task.run!.awaitsCommit) this.#commitAtMs = 0;
     }
   }
 

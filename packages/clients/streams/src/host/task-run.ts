@@ -4,6 +4,7 @@
  */
 import type { OffsetToCommit } from '@skarab/client';
 import type { AssignedPartition } from '@skarab/client/internal';
+import type { NamedTime } from '../core/formats/commit-metadata.ts';
 import { taskName } from '../core/runtime/assignment.ts';
 import { StreamsError } from '../core/streams-error.ts';
 import { Task } from '../core/task/task.ts';
@@ -47,10 +48,13 @@ export class TaskRun {
   /** The acknowledged end offset of each changelog, by topic name. */
   readonly #written = new Map<string, WrittenOffset>();
   readonly #backedUp = new Set<AssignedPartition>();
+  readonly #stamp: readonly NamedTime[];
+  /** Whether the offset of an input is missing or lacks the stamp of the changelogs; see changelog-stamps.ts. */
+  #needsStamp: boolean;
   #stepRecords = 1;
 
   constructor(dependencies: MemberDependencies, start: TaskStart, { collector, globals, cacheBytes }: RunDependencies) {
-    const { plan, config, telemetry, inputs } = dependencies;
+    const { plan, config, telemetry, inputs, checks } = dependencies;
     const { id, state, committed } = start;
     const task = taskName(id);
     this.#dependencies = dependencies;
@@ -78,12 +82,27 @@ export class TaskRun {
       settings,
     );
     this.#inputs = start.inputs.map((input) => inputs.start(input));
-    for (const topic of this.#task.inputs)
-      if (!start.inputs.some((input) => input.topic === topic)) this.#task.setPosition(topic, -1, 0);
+    for (const topic of this.#task.inputs) {
+      const input = start.inputs.find((one) => one.topic === topic);
+      this.#task.setPosition(topic, input?.offset ?? -1, input === undefined ? 0 : undefined);
+    }
+
+    const isStamped = ({ topic }: InputStart): boolean =>
+      committed.some((one) => one.topic === topic && checks.stamps.compare(id.subtopology, one.metadata) === 'same');
+    this.#stamp = checks.stamps.entriesOf(id.subtopology);
+    this.#needsStamp = this.#stamp.length > 0 && !start.inputs.every(isStamped);
+  }
+
+  /**
+   * Whether the task processes nothing before its first commit. Without a transaction, a crash could otherwise leave
+   * state without offsets, which looks as if the offsets had been lost.
+   */
+  get awaitsCommit(): boolean {
+    return this.#needsStamp && this.#dependencies.config.guarantee === 'at-least-once';
   }
 
   get needsCommit(): boolean {
-    return this.#task.needsCommit;
+    return this.#needsStamp || this.#task.needsCommit;
   }
 
   /**
@@ -133,6 +152,7 @@ export class TaskRun {
    * @throws the errors of the task.
    */
   step(): number {
+    if (this.awaitsCommit) return 0;
     const { clock } = this.#dependencies.context;
     const startMs = clock.monotonicMs();
     const isStarved = this.#feed(startMs);
@@ -153,7 +173,8 @@ export class TaskRun {
    */
   prepareCommit(): OffsetToCommit[] | undefined {
     const { partition } = this.#start.id;
-    const offsets = this.#guarded(() => this.#task.prepareCommit(this.#dependencies.context.clock.nowMs()));
+    const nowMs = this.#dependencies.context.clock.nowMs();
+    const offsets = this.#guarded(() => this.#task.prepareCommit(nowMs, this.#stamp));
     return offsets?.map((offset) => ({ ...offset, partition }));
   }
 
@@ -163,6 +184,7 @@ export class TaskRun {
   onCommitted(offsets: readonly OffsetToCommit[]): void {
     const { config, context } = this.#dependencies;
     const { state, id } = this.#start;
+    this.#needsStamp = false;
     if (state === undefined) return;
     for (const store of state.stores.values()) {
       const { changelog } = store.plan;

@@ -11,10 +11,12 @@ import { CorruptDataError } from '@skarab/base';
 import { FieldReader, FieldWriter } from './fields.ts';
 import { murmur3 } from './murmur3.ts';
 
+export type NamedTime = readonly [name: string, timeMs: number];
+
 export interface CommitMetadata {
   /** The highest timestamp processed from this partition, or -1 if it is unknown. */
   readonly partitionTimeMs: number;
-  readonly times: readonly (readonly [name: string, timeMs: number])[];
+  readonly times: readonly NamedTime[];
 }
 
 /** The name of the entry that holds the watermark of the offset's partition. */

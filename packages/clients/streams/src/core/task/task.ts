@@ -1,3 +1,4 @@
+import type { NamedTime } from '../formats/commit-metadata.ts';
 import { PAGE_LENGTH } from '../state/state-store.ts';
 import { findTimedRepartitions } from '../topology/lineage.ts';
 import { findHistoryInputs, readsBehindCache } from '../topology/lookups.ts';
@@ -190,7 +191,8 @@ export class Task {
 
   /**
    * Advances the watermarks, flushes the caches and returns the offsets of all inputs whose position is known. It does
-   * not wait for asynchronous calls: the offsets end before the first record that has one pending.
+   * not wait for asynchronous calls: the offsets end before the first record that has one pending. Their
+   * metadata also gets the entries `extra`.
    *
    * Returns undefined if it is not finished, because there is too much work for one call or a schema is loading. Call
    * it again after `wake` or at `deadlineMs`, and do not call `process` in between.
@@ -198,7 +200,7 @@ export class Task {
    * Code path: streams-record, step 6 — advances the watermarks, flushes the caches from the sources to the sinks, and
    * returns offsets with the stream times of all processors.
    */
-  prepareCommit(nowMs: number): TaskOffset[] | undefined {
+  prepareCommit(nowMs: number, extra: readonly NamedTime[] = []): TaskOffset[] | undefined {
     return this.#working(nowMs, undefined, () => {
       const last = this.#last;
       if (this.#commitWork === undefined) {
@@ -219,7 +221,8 @@ export class Task {
       if (this.#isLoading) return undefined;
       this.#commitWork = undefined;
       last.context.isDirty = false;
-      return toOffsets(last.barrier, this.#watermarks);
+      const { inputs, times } = last.barrier;
+      return toOffsets({ inputs, times: [...times, ...extra] }, this.#watermarks);
     });
   }
 

@@ -37,6 +37,11 @@ export interface Subtopology {
   readonly nodes: readonly GraphNode[];
 }
 
+/** Returns the input topics of a subtopology, including its repartition topics. */
+export function inputsOf({ sourceTopics, repartitionSources }: Subtopology): string[] {
+  return [...sourceTopics, ...repartitionSources.map(({ name }) => name)];
+}
+
 export interface Plan {
   readonly applicationId: string;
   readonly subtopologies: readonly Subtopology[];
