@@ -24,6 +24,7 @@
 import { TimeSlice } from '@skarab/base';
 import type { Cluster, ConsumerOptions } from '@skarab/client';
 import { type AssignedPartition, nameOf, PartitionReader } from '@skarab/client/internal';
+import { readTimesRecord } from '../core/formats/saved-times.ts';
 import { changelogApplier } from '../core/state/changelog-applier.ts';
 import { sourceFilter } from '../core/task/source-filter.ts';
 import type { InputRecord, TaskEvent } from '../core/task/task-ports.ts';
@@ -174,7 +175,7 @@ export class ChangelogReader {
     const checkpoint = checkpointOf(changelog.store, place.partition);
     const endOffset = Math.max(firstOffset!, latest!);
     if (checkpoint.topicId === undefined) {
-      Object.assign(checkpoint, { topicId, offset: firstOffset, syncedAtMs: startedAtMs });
+      Object.assign(checkpoint, { topicId, offset: firstOffset, syncedAtMs: startedAtMs, lacksStart: firstOffset! > 0 });
       this.#fresh.add(checkpoint);
     }
     // Retention has emptied the log up to and including the marker, which the store does not need.
@@ -301,8 +302,14 @@ export class ChangelogReader {
    */
   #apply(assigned: AssignedPartition, restore: Restore, records: readonly InputRecord[], position: number): void {
     const { state, checkpoint, endOffset, apply } = restore;
+    let { times } = checkpoint;
     try {
-      for (const record of records) if (record.offset < endOffset) apply(record);
+      for (const record of records) {
+        if (record.offset >= endOffset) break;
+        const saved = readTimesRecord(record);
+        if (saved === undefined) apply(record);
+        else times = saved;
+      }
       this.#telemetry.restored.add(records.length);
     } catch (error) {
       state.abort();
@@ -311,6 +318,7 @@ export class ChangelogReader {
     }
     checkpoint.offset = Math.min(position, endOffset);
     checkpoint.isAtMarker = false;
+    checkpoint.times = times;
     if (checkpoint.offset >= assigned.endOffset) {
       const { clock } = this.#reader.context;
       checkpoint.syncedAtMs = Math.floor(clock.nowMs() - (clock.monotonicMs() - assigned.respondedAtMs));

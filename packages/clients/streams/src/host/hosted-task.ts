@@ -16,7 +16,6 @@
  */
 import { sleep } from '@skarab/base';
 import { nameOf } from '@skarab/client/internal';
-import { isForeignMetadata } from '../core/formats/commit-metadata.ts';
 import { type AssignedTask, taskName } from '../core/runtime/assignment.ts';
 import type { TaskOffset } from '../core/task/task-ports.ts';
 import { inputsOf, type Subtopology } from '../core/topology/plan.ts';
@@ -34,7 +33,6 @@ import type { StoreState, TaskState } from './task-state.ts';
 const SOURCE_CHECK_MS = 2000;
 /** How often a running task checks whether an input that lacks its partition has got it. */
 const PARTITION_CHECK_MS = 10_000;
-const FORMER_OFFSETS_TIMEOUT_MS = 30_000;
 
 export class HostedTask {
   readonly id: AssignedTask;
@@ -65,7 +63,7 @@ export class HostedTask {
   /** Whether the task is running, or is a standby within `acceptableRecoveryLag` of the ends of its changelogs. */
   get isCaughtUp(): boolean {
     if (this.id.role === 'active' || this.state === undefined) return this.run !== undefined;
-    const lag = this.#logged(this.state).reduce((sum, store) => sum + (store.lag ?? Number.POSITIVE_INFINITY), 0);
+    const lag = this.state.logged.reduce((sum, store) => sum + (store.lag ?? Number.POSITIVE_INFINITY), 0);
     return lag <= this.#dependencies.config.acceptableRecoveryLag;
   }
 
@@ -143,13 +141,11 @@ export class HostedTask {
     const offsetOf = (topic: string): number | undefined => committed.find((one) => one.topic === topic)?.offset;
 
     await Promise.all(
-      this.#logged(state).map((store) => {
+      (state?.logged ?? []).map((store) => {
         const end = isSource(store) ? (offsetOf(store.plan.changelog!) ?? 0) : 'high-watermark';
         return changelogReader.restore({ state: state!, store, partition }, end, signal);
       }),
     );
-
-    if (committed.length === 0) committed.push(...(await this.#formerOffsets(state, all, signal)));
 
     const tableTopics = nodes
       .flatMap(({ source }) => (source?.role === 'table' ? source.topics : []))
@@ -165,25 +161,6 @@ export class HostedTask {
     this.#start = { id: this.id, state, committed, inputs: starts };
     for (const topic of all) if (!topics.includes(topic)) void this.#watchForPartition(topic, this.#restoring!.signal);
     wake();
-  }
-
-  /**
-   * Returns the offsets of other topics than `inputs`, if the task has state. That state comes from an earlier topology
-   * with other inputs, whose offsets hold the stream times of its stores and say which results are already emitted.
-   */
-  async #formerOffsets(
-    state: TaskState | undefined,
-    inputs: readonly string[],
-    signal: AbortSignal,
-  ): Promise<TaskOffset[]> {
-    const { partition } = this.id;
-    if (!this.#logged(state).some((store) => (store.checkpoints.get(partition)?.offset ?? 0) > 0)) return [];
-    const found = await this.#dependencies.group.lastCommitted('all', { timeoutMs: FORMER_OFFSETS_TIMEOUT_MS, signal });
-    const suffix = nameOf({ topic: '', partition });
-    return [...found]
-      .filter(([name, { metadata }]) => name.endsWith(suffix) && !isForeignMetadata(metadata))
-      .map(([name, { offset, metadata }]) => ({ topic: name.slice(0, -suffix.length), offset, metadata }))
-      .filter(({ topic }) => !inputs.includes(topic));
   }
 
   /** Restarts the task when a topic gets its partition. The group does not, because the set of tasks stays the same. */
@@ -210,7 +187,7 @@ export class HostedTask {
       }
       await changelogReader.restore(changelog, 'never', signal);
     };
-    await Promise.all(this.#logged(state).map(follow));
+    await Promise.all((state?.logged ?? []).map(follow));
   }
 
   async #committed(topics: readonly string[], signal: AbortSignal): Promise<TaskOffset[]> {
@@ -237,10 +214,6 @@ export class HostedTask {
     }
     if (cluster.metadata.partitionCountOf(topic) === 0) await cluster.leaderOf(topic, 0);
     return cluster.metadata.partitionCountOf(topic);
-  }
-
-  #logged(state: TaskState | undefined): StoreState[] {
-    return [...(state?.stores.values() ?? [])].filter(({ plan }) => plan.changelog !== undefined);
   }
 
   #enter(phase: TaskPhase): void {

@@ -26,6 +26,8 @@ import type { RoutedTargets } from './routed-targets.ts';
 export interface WrittenOffset {
   /** The offset after the last record that was acknowledged. */
   nextOffset: number;
+  /** It is set by each record that is sent. */
+  hasSent: boolean;
 }
 
 interface CollectorDependencies {
@@ -108,6 +110,7 @@ export class RecordCollector {
       (record.isRouted ? targets.errorOf(topic, partition) : undefined) ??
       (rejected.isTracking ? rejected.errorOf(record) : undefined);
     if (rejection !== undefined || this.failure !== undefined) return rejection;
+    if (written !== undefined) written.hasSent = true;
     const watched = rejected.isTracking ? record : undefined;
     const delivery = written === undefined && watched === undefined ? undefined : new Delivery(this, written, watched);
     try {
@@ -136,25 +139,33 @@ export class RecordCollector {
   /**
    * Commits all records so far with these offsets. After an error, the outcome may be unknown.
    *
+   * `sendLast` may send records that say how far the others have come. They never count without those others.
+   *
    * @throws KafkaError
    */
-  async commit(offsets: readonly OffsetToCommit[]): Promise<void> {
+  async commit(offsets: readonly OffsetToCommit[], sendLast: () => void): Promise<void> {
     const { group } = this.#dependencies;
-    if (this.failure !== undefined) throw this.failure;
-    if (this.#transaction !== undefined) {
-      await this.#transaction.sendOffsets(offsets, group.metadata);
-      await this.#transaction.commit();
-      return;
+    if (this.#transaction === undefined) await this.#flush();
+    sendLast();
+    if (this.#transaction === undefined) {
+      await this.#flush();
+      return group.commit(offsets, this.#closed.signal);
     }
-    await this.#producer.flush();
+
     if (this.failure !== undefined) throw this.failure;
-    await group.commit(offsets, this.#closed.signal);
+    await this.#transaction.sendOffsets(offsets, group.metadata);
+    await this.#transaction.commit();
   }
 
   /** Aborts the open transaction. Never rejects. */
   close(timeoutMs: number): Promise<void> {
     this.#closed.abort(new KafkaError('TIMEOUT', 'the last commit took too long'));
     return this.#producer.close({ timeoutMs }).catch(() => {});
+  }
+
+  async #flush(): Promise<void> {
+    if (this.failure === undefined) await this.#producer.flush();
+    if (this.failure !== undefined) throw this.failure;
   }
 
   #invalid({ topic, timestamp }: OutgoingRecord, size: number): ClientError {

@@ -10,7 +10,7 @@ import type { TopicPartition } from '@skarab/client';
 import { type CommittedPosition, nameOf } from '@skarab/client/internal';
 import { ChangelogStamps } from '../core/runtime/changelog-stamps.ts';
 import { findChangelogInputs } from '../core/topology/changelog-inputs.ts';
-import { inputsOf, type Subtopology, type TopicConfigs } from '../core/topology/plan.ts';
+import { inputsOf, type StorePlan, type Subtopology, type TopicConfigs } from '../core/topology/plan.ts';
 import type { ChangelogGuard } from './changelog-guard.ts';
 import type { MemberDependencies } from './member-dependencies.ts';
 
@@ -18,6 +18,8 @@ type CheckDependencies = Pick<MemberDependencies, 'plan' | 'context' | 'telemetr
 type GroupOffset = TopicPartition & CommittedPosition;
 
 const TIMEOUT_MS = 5000;
+/** A shorter retention than this is only reported. Renewing windows that often would keep their task busy. */
+const MIN_RETENTION_MS = 600_000;
 const REPARTITION_NAME = /-repartition$|-subscription-(registration|response)(-\d+)?-topic$/i;
 
 export class StartChecks {
@@ -56,7 +58,8 @@ export class StartChecks {
         this.#signal.throwIfAborted();
         if (!(error instanceof KafkaError && error.retriable)) throw error;
         // A broker may take a moment to learn of a topic that has just been created.
-        if (failures > 1) telemetry.report({ type: 'waiting', message: `cannot check the state yet: ${error.message}` });
+        if (failures > 1)
+          telemetry.report({ type: 'waiting', message: `cannot check the state yet: ${error.message}` });
       }
       await sleep(context.clock, backoffMs(context.cluster.settings.retry, failures), this.#signal);
     }
@@ -65,9 +68,10 @@ export class StartChecks {
     await this.#guard.watch(context.clock, this.#signal);
   }
 
-  /** The `retention.ms` that a changelog had at the start, if the brokers have told. */
-  retentionOf(changelog: string): number | undefined {
-    return this.#retentions.get(changelog);
+  /** The `retention.ms` of a store's changelog at the start, or Infinity if it deletes nothing by age. */
+  retentionOf({ changelog, changelogConfigs }: StorePlan): number {
+    const wantedMs = limitOf(changelogConfigs!, 'retention.ms');
+    return Math.max(this.#retentions.get(changelog!) ?? wantedMs, Math.min(wantedMs, MIN_RETENTION_MS));
   }
 
   /**
@@ -146,15 +150,22 @@ export class StartChecks {
     );
   }
 
-  /** An input without offsets may also be new in the topology, so this fails only if nothing else explains the state. */
-  async #checkOffsets({ id, sourceTopics }: Subtopology, topic: string, offsets: readonly GroupOffset[]): Promise<void> {
+  /**
+   * An input without offsets may also be new in the topology, so this fails only if nothing else explains the state.
+   */
+  async #checkOffsets(
+    { id, sourceTopics }: Subtopology,
+    topic: string,
+    offsets: readonly GroupOffset[],
+  ): Promise<void> {
     const { plan, topics, inputs, group, telemetry } = this.#dependencies;
     const signal = this.#signal;
     if (offsets.some((one) => one.topic === topic)) return;
 
     // A task commits all its inputs together, so the stamp of one shows that the others had offsets, too.
     const hadOffsets = offsets.some(
-      (one) => one.partition === 0 && sourceTopics.includes(one.topic) && this.stamps.compare(id, one.metadata) === 'same',
+      (one) =>
+        one.partition === 0 && sourceTopics.includes(one.topic) && this.stamps.compare(id, one.metadata) === 'same',
     );
     const current = plan.subtopologies.flatMap(inputsOf);
     const others = offsets.map((one) => one.topic).filter((name) => !this.#isRepartition(name));
@@ -188,7 +199,9 @@ export class StartChecks {
     const signal = this.#signal;
     const current = plan.subtopologies.flatMap(inputsOf);
     const names = new Set((await this.#fetchOffsets()).map(({ topic }) => topic));
-    const former = await topics.describe([...names].filter((one) => this.#isRepartition(one) && !current.includes(one)));
+    const former = await topics.describe(
+      [...names].filter((one) => this.#isRepartition(one) && !current.includes(one)),
+    );
     if (former.size === 0) return;
 
     const partitions = [...former.values()].flatMap((one) => one.partitions);

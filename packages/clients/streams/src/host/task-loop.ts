@@ -316,7 +316,10 @@ export class TaskLoop {
     if (targets.isChecking) await targets.checked();
     this.#check();
     const all = [...prepared.values()].flat();
-    await this.#awaitBrokers(this.collector!.commit(all));
+    const saveTimes = (): void => {
+      for (const run of prepared.keys()) run.saveTimes();
+    };
+    await this.#awaitBrokers(this.collector!.commit(all, saveTimes));
     for (const [run, offsets] of prepared) run.onCommitted(offsets);
     purger.onCommitted(all);
     rejected.onCommitted();

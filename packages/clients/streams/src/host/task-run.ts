@@ -13,8 +13,9 @@ import { CorruptedStateError } from '../engines/engine.ts';
 import type { GlobalTables } from './global-tables.ts';
 import type { InputStart } from './input-reader.ts';
 import type { MemberDependencies } from './member-dependencies.ts';
-import type { RecordCollector, WrittenOffset } from './record-collector.ts';
-import { checkpointOf, type TaskState } from './task-state.ts';
+import type { RecordCollector } from './record-collector.ts';
+import { TaskChangelogs } from './task-changelogs.ts';
+import type { TaskState } from './task-state.ts';
 import { tracedPorts } from './traced-ports.ts';
 
 /** The result of restoring a task: its state, its committed offsets, and where each input starts. */
@@ -45,8 +46,7 @@ export class TaskRun {
   readonly #start: TaskStart;
   readonly #task: Task;
   readonly #inputs: readonly AssignedPartition[];
-  /** The acknowledged end offset of each changelog, by topic name. */
-  readonly #written = new Map<string, WrittenOffset>();
+  readonly #changelogs: TaskChangelogs;
   readonly #backedUp = new Set<AssignedPartition>();
   readonly #stamp: readonly NamedTime[];
   /** Whether the offset of an input is missing or lacks the stamp of the changelogs; see changelog-stamps.ts. */
@@ -59,13 +59,16 @@ export class TaskRun {
     const task = taskName(id);
     this.#dependencies = dependencies;
     this.#start = start;
-    for (const { plan: store } of state?.stores.values() ?? [])
-      if (store.changelogConfigs !== undefined) this.#written.set(store.changelog!, { nextOffset: 0 });
+    const changelogs = new TaskChangelogs(dependencies, id, state, collector);
+    const { written } = changelogs;
+    this.#changelogs = changelogs;
+    changelogs.checkRestored(committed);
 
     const ports: TaskPorts = {
       store: (name) => state!.stores.get(name)!.bytes,
       globalStore: (name) => globals.store(name)!.bytes,
-      send: (record) => collector.send(record, this.#written.get(record.topic)),
+      send: (record) => collector.send(record, written.get(record.topic)),
+      savedTimes: changelogs.restoredTimes,
       limits: collector.limits,
       report: (event) => telemetry.report({ ...event, task }),
       wake: dependencies.wake,
@@ -77,8 +80,8 @@ export class TaskRun {
     this.#task = new Task(
       plan,
       id,
-      committed,
-      tracing === undefined ? ports : tracedPorts(ports, tracing, config.applicationId, this.#written),
+      changelogs.complete(committed),
+      tracing === undefined ? ports : tracedPorts(ports, tracing, config.applicationId, written),
       settings,
     );
     this.#inputs = start.inputs.map((input) => inputs.start(input));
@@ -102,14 +105,14 @@ export class TaskRun {
   }
 
   get needsCommit(): boolean {
-    return this.#needsStamp || this.#task.needsCommit;
+    return this.#task.needsCommit || this.#needsStamp || this.#isRenewalDue;
   }
 
   /**
    * The wall-clock time at which `step` or `prepareCommit` next has work to do even without new input, such as a timer.
    */
   get deadlineMs(): number {
-    return this.#task.deadlineMs;
+    return Math.min(this.#task.deadlineMs, this.#isRenewalDue ? Number.POSITIVE_INFINITY : this.#changelogs.renewAtMs);
   }
 
   get hasPendingWork(): boolean {
@@ -178,28 +181,19 @@ export class TaskRun {
     return offsets?.map((offset) => ({ ...offset, partition }));
   }
 
+  /** Call this after `prepareCommit`, before its offsets are committed. */
+  saveTimes(): void {
+    this.#changelogs.save(this.#task.barrier);
+  }
+
   /**
    * Call this once the offsets from `prepareCommit` are committed. Only then may the store changes be written to disk.
    */
   onCommitted(offsets: readonly OffsetToCommit[]): void {
-    const { config, context } = this.#dependencies;
-    const { state, id } = this.#start;
+    const { state } = this.#start;
     this.#needsStamp = false;
-    if (state === undefined) return;
-    for (const store of state.stores.values()) {
-      const { changelog } = store.plan;
-      if (changelog === undefined) continue;
-      const checkpoint = checkpointOf(store, id.partition);
-      const offset =
-        this.#written.get(changelog)?.nextOffset ?? offsets.find(({ topic }) => topic === changelog)?.offset;
-      const source = this.#inputs.find(({ topic }) => topic === changelog);
-      if (offset !== undefined && offset > checkpoint.offset) {
-        checkpoint.offset = offset;
-        checkpoint.isAtMarker = source === undefined && config.guarantee === 'exactly-once';
-      }
-      if (checkpoint.offset >= (source?.endOffset ?? 0)) checkpoint.syncedAtMs = context.clock.nowMs();
-    }
-    this.#dependencies.stateManager.commit(state);
+    this.#changelogs.onCommitted(offsets, this.#inputs);
+    if (state !== undefined) this.#dependencies.stateManager.commit(state);
   }
 
   /** Closes the task, and discards its uncommitted state changes. */
@@ -207,6 +201,11 @@ export class TaskRun {
     this.#task.close();
     this.#start.state?.abort();
     for (const assigned of this.#inputs) this.#dependencies.inputs.reader.assignment.remove(assigned);
+  }
+
+  get #isRenewalDue(): boolean {
+    const { renewAtMs } = this.#changelogs;
+    return renewAtMs !== Number.POSITIVE_INFINITY && renewAtMs <= this.#dependencies.context.clock.nowMs();
   }
 
   /**

@@ -15,6 +15,10 @@ export interface Checkpoint {
   isAtMarker?: boolean;
   /** A wall-clock time before which the store lacks no record of the partition. */
   syncedAtMs?: number;
+  /** The last times in the changelog before `offset`; see `SavedTimes`. */
+  times?: string | undefined;
+  /** Whether the store was restored from a log whose start had been deleted, and no task has run with it since. */
+  lacksStart?: boolean;
 }
 
 export interface StoreState {
@@ -75,6 +79,11 @@ export class TaskState {
       this.close();
       throw error;
     }
+  }
+
+  /** The stores that have a changelog, or a source topic that serves as one. */
+  get logged(): StoreState[] {
+    return [...this.stores.values()].filter(({ plan }) => plan.changelog !== undefined);
   }
 
   /** The sum of the changelog offsets that the stores have reached. */

@@ -36,7 +36,7 @@ export class FinalResults {
   readonly #time: EventTime;
   readonly #graceMs: number;
   readonly #closing: Closing;
-  #due: DueEntries;
+  readonly #due: DueEntries;
   /** Java commits the close time under the same name. */
   readonly #closeTime: CommittedTime;
   /** The window time that is partly emitted, and the number of its keys that are. Both are -1 if there is none. */
@@ -62,9 +62,9 @@ export class FinalResults {
     this.limitMs = this.#closeTime.ms < 0 ? -1 : this.#closeTime.ms + graceMs;
     time.raise(this.limitMs);
     time.findOldestHeld = () => this.#findOldestOpen();
-    this.#due = this.#watchOpenWindows();
+    this.#due = new DueEntries(store.bytes, 't', this.#openFromMs);
+    store.watcher = this.#due;
     store.users.push(this);
-    if (task.hasLostTimes) task.jobs.add(this.#recoverCloseTime);
     task.addResumable(this.#emitPage);
   }
 
@@ -78,22 +78,6 @@ export class FinalResults {
   get #openFromMs(): number {
     return Math.max(this.#closing.lastClosed(this.#closeTime.ms) + 1, 0);
   }
-
-  #watchOpenWindows(): DueEntries {
-    const due = new DueEntries(this.#store.bytes, 't', this.#openFromMs);
-    this.#store.watcher = due;
-    return due;
-  }
-
-  /**
-   * Without a committed close time, the newest window in the store shows which windows have closed. If the time waits
-   * for a watermark, it proves nothing and stays at -1, so results are repeated and not lost.
-   */
-  readonly #recoverCloseTime = (): false => {
-    this.#closeTime.ms = Math.max(this.#time.ms - this.#graceMs, -1);
-    this.#due = this.#watchOpenWindows();
-    return false;
-  };
 
   #findOldestOpen(): number {
     const [first] = this.#store.bytes.range(`t${timeKey(this.#openFromMs)}`, 'u', false, 1);

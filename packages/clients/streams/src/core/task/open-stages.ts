@@ -1,6 +1,6 @@
 /** Creates the stages of a task, and initializes and connects their processors. */
 import { getOrInsert } from '@skarab/base';
-import { isForeignMetadata, readCommitMetadata } from '../formats/commit-metadata.ts';
+import { findTime, readCommitMetadata } from '../formats/commit-metadata.ts';
 import { StagedStore } from '../state/staged-store.ts';
 import { fullNameOf, type GraphNode } from '../topology/graph-node.ts';
 import { type TimedRepartition, topicsOf, withAncestors } from '../topology/lineage.ts';
@@ -34,11 +34,13 @@ export function openStages(
   const times = new Map<string, number>();
   for (const [name, timeMs] of committed.flatMap(({ metadata }) => readCommitMetadata(metadata).times))
     times.set(name, Math.max(times.get(name) ?? -1, timeMs));
+  // The offsets may be from an earlier topology. They are newer only in the close times, which Java also advances.
+  for (const [name, timeMs] of ports.savedTimes ?? [])
+    times.set(name, name.includes('#') ? timeMs : Math.max(findTime(times, name) ?? -1, timeMs));
 
   const contexts: TaskContext[] = [];
   const { applicationId, globalStores } = plan;
   const hasTimedInputs = repartitions.some(({ topic }) => topicsOf(nodes, applicationId).includes(topic));
-  const hasLostTimes = times.size === 0 && committed.some(({ metadata }) => isForeignMetadata(metadata));
   const task = {
     ...id,
     applicationId,
@@ -46,7 +48,6 @@ export function openStages(
     times,
     settings,
     hasTimedInputs,
-    hasLostTimes,
   };
   for (let count = Math.max(...stages.values()); count >= 0; count--) {
     const [next] = contexts;

@@ -37,7 +37,6 @@ interface TaskDescription {
   readonly times: ReadonlyMap<string, number>;
   readonly settings: TaskSettings;
   readonly hasTimedInputs: boolean;
-  readonly hasLostTimes: boolean;
 }
 
 /** Does one page of a long-running job, and returns true if more work remains. */
@@ -109,11 +108,6 @@ export class TaskContext {
   /** The time up to which the stores of `process` may expire entries. */
   get retentionLimitMs(): number {
     return this.hasTimedInputs ? this.streamTimeMs : Number.POSITIVE_INFINITY;
-  }
-
-  /** Whether a tool has set the offsets, which erases the committed times. */
-  get hasLostTimes(): boolean {
-    return this.#description.hasLostTimes;
   }
 
   /** Whether a failed record can be skipped, so that its bytes must be kept until its results are written. */

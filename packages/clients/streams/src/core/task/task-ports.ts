@@ -1,4 +1,5 @@
 /** The records, events and callbacks that pass between a task and the runtime that hosts it. */
+import type { NamedTime } from '../formats/commit-metadata.ts';
 import type { ByteStore } from '../state/byte-store.ts';
 import type { WriteLimits } from './write-limits.ts';
 
@@ -128,6 +129,8 @@ export interface TaskPorts {
    * thrown error is fatal: it bypasses the error handler and propagates from `process` or `prepareCommit`.
    */
   send(record: OutgoingRecord): Error | undefined;
+  /** The times that the changelogs have; see `SavedTimes`. */
+  readonly savedTimes?: readonly NamedTime[] | undefined;
   /** Default: no limits. */
   readonly limits?: WriteLimits | undefined;
   /** Runs `work`, which processes one record, inside a tracing span that continues the record's trace. */

@@ -7,7 +7,7 @@ import type { CommittedTime, EventTime, Progress } from './event-time.ts';
 import { connectEventTimes, openStages } from './open-stages.ts';
 import type { RecordQueue } from './record-queue.ts';
 import { Stage } from './stage.ts';
-import type { PendingCalls } from './stage-buffer.ts';
+import type { Barrier, PendingCalls } from './stage-buffer.ts';
 import { TaskInputs, toOffsets } from './task-inputs.ts';
 import type { InputRecord, TaskId, TaskOffset, TaskPorts, TaskSettings, UpstreamReport } from './task-ports.ts';
 
@@ -224,6 +224,11 @@ export class Task {
       const { inputs, times } = last.barrier;
       return toOffsets({ inputs, times: [...times, ...extra] }, this.#watermarks);
     });
+  }
+
+  /** The offsets and times of the commit that `prepareCommit` has just prepared. */
+  get barrier(): Barrier {
+    return this.#last.barrier;
   }
 
   /** Closes the task and aborts pending asynchronous calls, without flushing the caches. */

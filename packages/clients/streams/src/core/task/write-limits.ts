@@ -33,9 +33,13 @@ export class WriteLimits {
     );
   }
 
+  acceptsTimestamp(timestamp: number): boolean {
+    return timestamp > this.tooOldMs && timestamp < this.tooNewMs;
+  }
+
   /** @throws RangeError if the changelogs would reject this timestamp. */
   checkTimestamp(timestamp: number): void {
-    if (timestamp > this.tooOldMs && timestamp < this.tooNewMs) return;
+    if (this.acceptsTimestamp(timestamp)) return;
     const setting = `message.timestamp.${timestamp >= this.tooNewMs ? 'after' : 'before'}.max.ms`;
     throw new RangeError(`the changelogs reject the timestamp ${timestamp}; correct it, or raise their ${setting}`);
   }
