@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { type StreamsOptions, Topology } from '@skarab/streams';
 import { eventually, until } from '../../../../tests/harness/eventually.ts';
-import { type RunningMember, sceneOf, textTopic } from './running-scene.ts';
+import { type RunningMember, type Scene, sceneOf, textTopic, warningsOf } from './running-scene.ts';
 
 const CHANGELOG = 'app-values-changelog';
 
@@ -90,30 +90,39 @@ const COMPACTIONS = [
   { what: 'was not compacted', retentionMs: 0, isCompacted: false, drops: 0 },
 ];
 
+async function deleteEve(
+  { broker, admin }: Scene,
+  topic: string,
+  { retentionMs, isCompacted, drops }: Omit<(typeof COMPACTIONS)[number], 'what'>,
+): Promise<void> {
+  const policy = isCompacted ? 'compact' : 'delete';
+  const set = {
+    'cleanup.policy': policy,
+    'delete.retention.ms': retentionMs,
+    'segment.ms': 1,
+    'min.cleanable.dirty.ratio': 0,
+  };
+  await admin.alterConfigs({ type: 'TOPIC', name: topic, set });
+  for (const value of ['user', null]) await broker.produce(topic, { key: 'eve', value });
+  await until(async () => {
+    await broker.produce(topic, { key: 'bob', value: 'user' });
+    const left = (await broker.messages(topic)).filter(({ key }) => key === 'eve').length;
+    return !isCompacted || left <= 1 - drops;
+  });
+}
+
 for (const kind of ['table', 'globalTable'] as const)
   for (const { what, retentionMs, isCompacted, drops } of COMPACTIONS)
     test(`${drops > 0 ? 'rebuilds' : 'keeps'} the state of a ${kind} whose topic ${what}`, async (t) => {
-      const { broker, admin, start } = await sceneOf(t, { in: 1, [CHANGELOG]: 1 }, { 'log.cleaner.backoff.ms': '20' });
+      const scene = await sceneOf(t, { in: 1, [CHANGELOG]: 1 }, { 'log.cleaner.backoff.ms': '20' });
+      const { broker, start } = scene;
       const topic = kind === 'table' ? CHANGELOG : 'in';
       await broker.produce(topic, { key: 'eve', value: 'admin' });
       const first = await start(tableOf(kind).app);
       await eventually(async () => assert.deepEqual(await rowsOf(first), { eve: 'admin' }));
       await first.streams.close();
 
-      const policy = isCompacted ? 'compact' : 'delete';
-      const set = {
-        'cleanup.policy': policy,
-        'delete.retention.ms': retentionMs,
-        'segment.ms': 1,
-        'min.cleanable.dirty.ratio': 0,
-      };
-      await admin.alterConfigs({ type: 'TOPIC', name: topic, set });
-      for (const value of ['user', null]) await broker.produce(topic, { key: 'eve', value });
-      await until(async () => {
-        await broker.produce(topic, { key: 'bob', value: 'user' });
-        const left = (await broker.messages(topic)).filter(({ key }) => key === 'eve').length;
-        return !isCompacted || left <= 1 - drops;
-      });
+      await deleteEve(scene, topic, { retentionMs, isCompacted, drops });
 
       const second = await start(tableOf(kind).app);
       assert.deepEqual(await rowsOf(second), { bob: 'user' });
@@ -136,3 +145,39 @@ test('ends and keeps its disk if a changelog is deleted while it runs, until it 
   await admin.alterGroupOffsets('app', { topic: 'in', partition: 0, offset: 1 });
   assert.deepEqual(await rowsOf(await start(tableOf().app)), {});
 });
+
+test('follows new partitions of a global table, reloads its recreated topic, and ends if that is deleted', async (t) => {
+  const { broker, admin, start } = await sceneOf(t, { in: 1 }, { 'auto.create.topics.enable': 'false' });
+  await broker.produce('in', { key: 'a', value: 'first' });
+  const member = await start(tableOf('globalTable').app);
+  const untilRows = (rows: object) => eventually(async () => assert.deepEqual(await rowsOf(member), rows));
+  await untilRows({ a: 'first' });
+  await admin.createPartitions({ topic: 'in', total: 2 });
+  await broker.produce('in', { key: 'b', value: 'added', partition: 1 });
+  await untilRows({ a: 'first', b: 'added' });
+
+  await admin.deleteTopics('in');
+  await broker.createTopic({ topic: 'in', partitions: 1 });
+  await broker.produce('in', { key: 'c', value: 'new' });
+  await untilRows({ c: 'new' });
+
+  const failure = assert.rejects(member.streams.closed, { code: 'MISSING_SOURCE_TOPICS' });
+  await admin.deleteTopics('in');
+  await failure;
+});
+
+for (const { what, retentionMs, isCompacted, drops } of COMPACTIONS)
+  test(`${drops > 0 ? 'warns' : 'does not warn'} of a table whose input ${what} meanwhile`, async (t) => {
+    const scene = await sceneOf(t, { in: 1 }, { 'log.cleaner.backoff.ms': '20' });
+    await scene.broker.produce('in', { key: 'eve', value: 'admin' });
+    const first = await scene.start(tableOf().app);
+    await eventually(async () => assert.deepEqual(await rowsOf(first), { eve: 'admin' }));
+    await first.streams.close();
+    await deleteEve(scene, 'in', { retentionMs, isCompacted, drops });
+
+    const second = await scene.start(tableOf().app, { engine: 'memory' });
+    await eventually(async () => {
+      assert.deepEqual(await rowsOf(second), drops > 0 ? { eve: 'admin', bob: 'user' } : { bob: 'user' });
+      assert.deepEqual(warningsOf(second), Array(drops).fill('TOMBSTONES_MISSED'));
+    });
+  });

@@ -237,3 +237,18 @@ test('runs a topology that has only a global table', async (t) => {
   const { streams } = await start(app, { engine: 'memory' });
   assert.equal(await streams.query(store, { timeoutMs: 60_000 }).get('tea'), '1$');
 });
+
+test("counts the records behind another producer's open transaction as lag", async (t) => {
+  const { broker, kafka, start } = await sceneOf(t, { in: 1, out: 1 });
+  const app = new Topology();
+  app.stream(textTopic('in')).to(textTopic('out'));
+  const member = await start(app);
+  await member.running(1);
+  await using producer = kafka.producer({ transactionalId: 'slow' });
+  const open = await producer.beginTransaction();
+  await open.send({ topic: 'in', key: 'a', value: 'open' });
+  await broker.produce('in', lines('behind', 'it'));
+  await eventually(async () => assert.equal(member.metric('task.records.lag'), 3));
+  await open.abort();
+  await eventually(async () => assert.equal(member.metric('task.records.lag'), 0));
+});

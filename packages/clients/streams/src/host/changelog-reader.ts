@@ -124,6 +124,11 @@ export class ChangelogReader {
     return [...this.#restores].map(([assigned, restore]) => progressOf(assigned, restore));
   }
 
+  /** Makes `partitionCountOf` current. Never rejects. */
+  async refreshMetadata(): Promise<void> {
+    await this.#reader.context.cluster.refreshMetadata();
+  }
+
   /**
    * Returns how many partitions a topic has.
    *
@@ -175,7 +180,12 @@ export class ChangelogReader {
     const checkpoint = checkpointOf(changelog.store, place.partition);
     const endOffset = Math.max(firstOffset!, latest!);
     if (checkpoint.topicId === undefined) {
-      Object.assign(checkpoint, { topicId, offset: firstOffset, syncedAtMs: startedAtMs, lacksStart: firstOffset! > 0 });
+      Object.assign(checkpoint, {
+        topicId,
+        offset: firstOffset,
+        syncedAtMs: startedAtMs,
+        lacksStart: firstOffset! > 0,
+      });
       this.#fresh.add(checkpoint);
     }
     // Retention has emptied the log up to and including the marker, which the store does not need.

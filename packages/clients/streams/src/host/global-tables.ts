@@ -1,12 +1,15 @@
 /** Loads all partitions of the global tables before any task runs, and then keeps them up to date. */
-import { KafkaError } from '@skarab/base';
+import { KafkaError, sleep } from '@skarab/base';
 import type { StorePlan } from '../core/topology/plan.ts';
+import type { RestoreEnd } from './changelog-reader.ts';
 import type { MemberDependencies } from './member-dependencies.ts';
 import { attemptWithState } from './restore-retries.ts';
 import type { StoreState, TaskState } from './task-state.ts';
 
 /** How long to wait for the metadata of a global table's topic before reporting it as missing. */
 const TOPIC_TIMEOUT_MS = 3000;
+/** How often to check whether that topic still exists, and whether it has more partitions. */
+const WATCH_MS = 3000;
 
 export class GlobalTables {
   readonly #dependencies: MemberDependencies;
@@ -49,11 +52,15 @@ export class GlobalTables {
    * @throws KafkaError if a topic is missing.
    */
   async checkTopics(): Promise<void> {
-    const check = (plan: StorePlan) =>
-      this.#partitionCountOf(plan).catch((error: KafkaError) => {
-        if (error.code === 'MISSING_SOURCE_TOPICS') throw error;
-      });
-    await Promise.all(this.#dependencies.plan.globalStores.map(check));
+    await Promise.all(this.#dependencies.plan.globalStores.map((plan) => this.#checkTopic(plan)));
+  }
+
+  /** Returns the topic's partition count, or 0 if the brokers cannot tell now. */
+  #checkTopic(plan: StorePlan): Promise<number> {
+    return this.#partitionCountOf(plan).catch((error: KafkaError) => {
+      if (error.code === 'MISSING_SOURCE_TOPICS') throw error;
+      return 0;
+    });
   }
 
   #partitionCountOf({ changelog }: StorePlan): Promise<number> {
@@ -69,11 +76,39 @@ export class GlobalTables {
   async #load(plan: StorePlan, state: TaskState, signal: AbortSignal): Promise<void> {
     const { changelogReader, wake } = this.#dependencies;
     const store = state.stores.get(plan.name)!;
-    const length = await this.#partitionCountOf(plan);
-    const changelogs = Array.from({ length }, (_, partition) => ({ state, store, partition }));
-    await Promise.all(changelogs.map((changelog) => changelogReader.restore(changelog, 'stable', signal)));
+    const restore = (from: number, to: number, end: RestoreEnd): Promise<void>[] =>
+      Array.from({ length: to - from }, (_, index) =>
+        changelogReader.restore({ state, store, partition: from + index }, end, signal),
+      );
+
+    let count = await this.#partitionCountOf(plan);
+    await Promise.all(restore(0, count, 'stable'));
     this.#loaded.set(plan.name, state);
     wake();
-    await Promise.all(changelogs.map((changelog) => changelogReader.restore(changelog, 'never', signal)));
+
+    const failed = Promise.withResolvers<never>();
+    for (let followed = 0; ; ) {
+      for (const following of restore(followed, count, 'never')) following.catch(failed.reject);
+      followed = count;
+      count = await Promise.race([failed.promise, this.#untilGrown(plan, count, signal)]);
+    }
+  }
+
+  /**
+   * Resolves with the topic's partition count once that is above `count`. Fetches just retry if the topic is deleted,
+   * so the table would silently keep its last rows.
+   *
+   * @throws KafkaError if the topic is missing.
+   * @throws the signal's abort reason.
+   */
+  async #untilGrown(plan: StorePlan, count: number, signal: AbortSignal): Promise<number> {
+    const { context, changelogReader } = this.#dependencies;
+    for (;;) {
+      await sleep(context.clock, WATCH_MS, signal);
+      signal.throwIfAborted();
+      await changelogReader.refreshMetadata();
+      const now = await this.#checkTopic(plan);
+      if (now > count) return now;
+    }
   }
 }

@@ -18,7 +18,7 @@ import { sleep } from '@skarab/base';
 import { nameOf } from '@skarab/client/internal';
 import { type AssignedTask, taskName } from '../core/runtime/assignment.ts';
 import type { TaskOffset } from '../core/task/task-ports.ts';
-import { inputsOf, type Subtopology } from '../core/topology/plan.ts';
+import { inputsOf, type Subtopology, tableInputsOf } from '../core/topology/plan.ts';
 import type { WantedInput } from './input-reader.ts';
 import type { MemberDependencies } from './member-dependencies.ts';
 import { attemptWithState } from './restore-retries.ts';
@@ -130,7 +130,7 @@ export class HostedTask {
    */
   async #prepare(state: TaskState | undefined, signal: AbortSignal): Promise<void> {
     const { changelogReader, inputs, config, wake } = this.#dependencies;
-    const { sourceTopics, nodes } = this.#subtopology;
+    const { sourceTopics } = this.#subtopology;
     const { partition } = this.id;
     const all = inputsOf(this.#subtopology);
 
@@ -147,9 +147,7 @@ export class HostedTask {
       }),
     );
 
-    const tableTopics = nodes
-      .flatMap(({ source }) => (source?.role === 'table' ? source.topics : []))
-      .map(({ name }) => name);
+    const tableTopics = tableInputsOf(this.#subtopology);
     const wanted = topics.map((topic): WantedInput => {
       // A table that started at its end would lack its rows.
       const isTable = config.autoOffsetReset === 'latest' && tableTopics.includes(topic);

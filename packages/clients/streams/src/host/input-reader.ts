@@ -6,7 +6,9 @@ import type { StreamsSettings } from './streams-settings.ts';
 /** An input partition with the offset at which the task starts, and its current end offset. */
 export interface InputStart extends TopicPartition {
   readonly offset: number;
+  /** The last stable offset. */
   readonly endOffset: number;
+  readonly highWatermark: number;
   /** The committed offset, if it is out of range because the log no longer contains it. */
   readonly lostOffset: number | undefined;
 }
@@ -84,6 +86,7 @@ export class InputReader {
         partition,
         offset,
         endOffset,
+        highWatermark: ends[index]!,
         lostOffset: offset === committedOffset ? undefined : committedOffset,
       };
     });
@@ -97,6 +100,7 @@ export class InputReader {
     const assigned = this.reader.seek(input, input.offset);
     this.#restarts.delete(nameOf(input));
     assigned.endOffset = input.endOffset;
+    assigned.highWatermark = input.highWatermark;
     assigned.respondedAtMs = this.reader.context.clock.monotonicMs();
     return assigned;
   }

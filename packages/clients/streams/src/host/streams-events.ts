@@ -44,7 +44,7 @@ export const CHECK_CODES = [
 export type CheckCode = (typeof CHECK_CODES)[number];
 
 /** The code of a `warning` event. */
-export type WarningCode = CheckCode | 'CHANGELOG_RETENTION_TOO_SHORT' | 'WINDOWS_EXPIRED' | 'STREAM_TIME_LOST';
+export type WarningCode = CheckCode | 'CHANGELOG_RETENTION_TOO_SHORT' | 'WINDOWS_EXPIRED' | 'STREAM_TIME_LOST' | 'TOMBSTONES_MISSED';
 
 /** Something that has happened in a running application. `message` is a sentence for a log. */
 export type StreamsEvent = { readonly message: string } & (

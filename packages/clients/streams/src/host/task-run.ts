@@ -14,6 +14,7 @@ import type { GlobalTables } from './global-tables.ts';
 import type { InputStart } from './input-reader.ts';
 import type { MemberDependencies } from './member-dependencies.ts';
 import type { RecordCollector } from './record-collector.ts';
+import { TableLag } from './table-lag.ts';
 import { TaskChangelogs } from './task-changelogs.ts';
 import type { TaskState } from './task-state.ts';
 import { tracedPorts } from './traced-ports.ts';
@@ -47,6 +48,7 @@ export class TaskRun {
   readonly #task: Task;
   readonly #inputs: readonly AssignedPartition[];
   readonly #changelogs: TaskChangelogs;
+  readonly #tableLag: TableLag;
   readonly #backedUp = new Set<AssignedPartition>();
   readonly #stamp: readonly NamedTime[];
   /** Whether the offset of an input is missing or lacks the stamp of the changelogs; see changelog-stamps.ts. */
@@ -85,6 +87,7 @@ export class TaskRun {
       settings,
     );
     this.#inputs = start.inputs.map((input) => inputs.start(input));
+    this.#tableLag = new TableLag(dependencies, start, this.#inputs);
     for (const topic of this.#task.inputs) {
       const input = start.inputs.find((one) => one.topic === topic);
       this.#task.setPosition(topic, input?.offset ?? -1, input === undefined ? 0 : undefined);
@@ -141,11 +144,14 @@ export class TaskRun {
     this.#task.stopInput();
   }
 
-  /** The number of input offsets that the task has not finished, including those that wait in a queue or for a call. */
+  /**
+   * The number of input offsets that the task has not finished, including those that wait in a queue, for a call, or
+   * behind an open transaction.
+   */
   get lag(): number {
-    return this.#inputs.reduce((sum, { topic, endOffset }, index) => {
+    return this.#inputs.reduce((sum, { topic, highWatermark }, index) => {
       const finished = this.#task.finishedOffsetOf(topic);
-      return sum + Math.max(0, endOffset - (finished < 0 ? this.#start.inputs[index]!.offset : finished));
+      return sum + Math.max(0, highWatermark - (finished < 0 ? this.#start.inputs[index]!.offset : finished));
     }, 0);
   }
 
@@ -177,7 +183,8 @@ export class TaskRun {
   prepareCommit(): OffsetToCommit[] | undefined {
     const { partition } = this.#start.id;
     const nowMs = this.#dependencies.context.clock.nowMs();
-    const offsets = this.#guarded(() => this.#task.prepareCommit(nowMs, this.#stamp));
+    const extra = [...this.#stamp, ...this.#tableLag.prepareCommit((topic) => this.#task.finishedOffsetOf(topic))];
+    const offsets = this.#guarded(() => this.#task.prepareCommit(nowMs, extra));
     return offsets?.map((offset) => ({ ...offset, partition }));
   }
 

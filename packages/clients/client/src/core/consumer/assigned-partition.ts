@@ -77,6 +77,7 @@ export class AssignedPartition {
   delivery: Delivery | undefined;
   /** The high watermark, or the last stable offset with read_committed. -1 until the first fetch. */
   endOffset = -1;
+  highWatermark = -1;
   logStartOffset = -1;
   /**
    * When a broker last responded to a fetch for this partition. Unless the response had an error, `endOffset` was up to

@@ -383,6 +383,7 @@ export class Fetcher {
 
     const isCommitted = isolation === 'read_committed';
     partition.endOffset = Number(isCommitted ? data.lastStableOffset : data.highWatermark);
+    partition.highWatermark = Number(data.highWatermark);
     partition.logStartOffset = Number(data.logStartOffset);
     if (preferredReadReplica >= 0) {
       partition.replica = { nodeId: preferredReadReplica, untilMs: nowMs + metadataMaxAgeMs };

@@ -42,6 +42,11 @@ export function inputsOf({ sourceTopics, repartitionSources }: Subtopology): str
   return [...sourceTopics, ...repartitionSources.map(({ name }) => name)];
 }
 
+/** Returns the input topics that a subtopology reads as tables. */
+export function tableInputsOf({ nodes }: Subtopology): string[] {
+  return nodes.flatMap(({ source }) => (source?.role === 'table' ? source.topics.map(({ name }) => name) : []));
+}
+
 export interface Plan {
   readonly applicationId: string;
   readonly subtopologies: readonly Subtopology[];
