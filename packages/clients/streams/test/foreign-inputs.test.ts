@@ -2,11 +2,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32 } from 'node:zlib';
-import { json, text } from '@skarab/client';
+import { json, type Serde, text } from '@skarab/client';
+import { avro, SchemaRegistry } from '@skarab/serde';
 import { NotOwnerError, type QueryOptions, Topology, topic } from '@skarab/streams';
 import { eventually } from '../../../../tests/harness/eventually.ts';
-import { PARTITIONERS } from '../src/host/key-placement.ts';
-import { sceneOf, textTopic } from './running-scene.ts';
+import { CopartitionCheck } from '../src/host/copartition-check.ts';
+import { type KeyPartitioner, PARTITIONERS } from '../src/host/key-placement.ts';
+import { sceneOf, textTopic, warningsOf } from './running-scene.ts';
 
 const KEYS = Array.from({ length: 100 }, (_, index) => String(index));
 const byNumber = (key: Uint8Array | string, count: number): number => Number(Buffer.from(key).toString()) % count;
@@ -95,4 +97,68 @@ test('starts a stream at its end with autoOffsetReset latest, but a table at its
   await (await start(app, { autoOffsetReset: 'latest' })).running(1);
   await broker.produce('orders', { key: 'tea', value: 'a cup' });
   await untilLatest('out', { tea: 'a cup for 1$' });
+});
+
+test('ends if joined inputs come from different partitioners, unless that is tolerated', async (t) => {
+  const { broker, start } = await sceneOf(t, { orders: 4, prices: 4, out: 1 });
+  const app = new Topology();
+  app
+    .stream(textTopic('orders'))
+    .join(app.table(textTopic('prices'), { name: 'prices' }), String)
+    .to(textTopic('out'));
+  for (const [name, partitioner] of [
+    ['prices', PARTITIONERS.murmur2],
+    ['orders', PARTITIONERS.crc32],
+  ] as const)
+    await broker.produce(
+      name,
+      KEYS.map((key) => ({ key, value: key, partition: partitioner(Buffer.from(key), 4) })),
+    );
+  await assert.rejects(
+    start(app).then(({ streams }) => streams.closed),
+    { code: 'KEYS_NOT_COPARTITIONED', message: /equal keys of orders and prices .* is partitioned by/ },
+  );
+
+  const member = await start(app, { tolerate: ['KEYS_NOT_COPARTITIONED'] });
+  await eventually(async () => assert.deepEqual(warningsOf(member), ['KEYS_NOT_COPARTITIONED']));
+});
+
+test('finds inputs whose equal keys cannot meet, and takes neither custom partitioners nor odd records for such', () => {
+  const { murmur2, crc32: rd, fnv1a } = PARTITIONERS;
+  type Writer = readonly [partitioner: KeyPartitioner, format?: (id: string) => string];
+  const find = (key: Serde<unknown>, a: Writer | 'rekeyed', b: Writer, count: number): string | undefined => {
+    const app = new Topology();
+    const stream = app.stream(topic('a', { key, value: text }));
+    const table = app.table(topic('b', { key, value: text }), { name: 'b' });
+    (a === 'rekeyed' ? stream.repartition({ name: 'r' }) : stream).join(table, String);
+    const check = new CopartitionCheck(app.plan('app'));
+    const problems = KEYS.flatMap((id) =>
+      Object.entries(a === 'rekeyed' ? { b } : { a, b }).map(([name, [partitioner, format = String]]) => {
+        const keyBytes = Buffer.from(format(id));
+        const record = { offset: 0, timestamp: 0, keyBytes, valueBytes: null, headers: [] };
+        return check.add(name, partitioner(keyBytes, count), count, [record]);
+      }),
+    );
+    return problems.find((problem) => problem !== undefined);
+  };
+
+  const registered = avro({ registry: new SchemaRegistry({ url: 'http://registry' }) });
+  const withId = (id: number): Writer => [murmur2, (key) => `\0\0\0\0${String.fromCharCode(id)}${key}`];
+  const asJson = (space: string): Writer => [murmur2, (id) => `{"id":${space}${id}}`];
+  const withOdd: KeyPartitioner = (key, count) => (murmur2(key, count) + Number(byNumber(key, 20) === 0)) % count;
+  for (const count of [2, 3, 12]) {
+    assert.match(find(text, [murmur2], [fnv1a], count)!, /is partitioned by/);
+    assert.match(find(text, [byNumber], [rd], count)!, /b is partitioned by crc32, and a by another rule/);
+    assert.match(find(text, 'rekeyed', [rd], count)!, /app-r-repartition is partitioned by murmur2/);
+    assert.match(find(registered, withId(1), withId(2), count)!, /a has keys with the schema ID 1/);
+    assert.match(find(json(), asJson(''), asJson(' '), count)!, /b has keys that their serde would write differently/);
+    for (const [key, a, b] of [
+      [text, [rd], [rd]],
+      [text, [byNumber], [byNumber]],
+      [text, 'rekeyed', [withOdd]],
+      [registered, withId(1), withId(1)],
+      [json(), asJson(' '), asJson(' ')],
+    ] as const)
+      assert.equal(find(key, a, b, count), undefined);
+  }
 });

@@ -87,7 +87,7 @@ test('an input whose keys are written otherwise cannot be joined with a repartit
       .selectKey(String)
       .to(raw('out'));
     await using driver = new TestDriver(app, { partitions: 4, deadLetters: 'errors' });
-    const names = [...'abcdefgh'];
+    const names = [...'abcdefghijklmnop'];
     const sent = driver.send(raw('b'), ...names.map((z) => ({ key: `{"z":"${z}","a":1}`, value: z })));
     if (sortKeys) await assert.rejects(sent, /the keys of b and test-j-repartition cannot match.*sortKeys: false/);
     else {
@@ -96,6 +96,21 @@ test('an input whose keys are written otherwise cannot be joined with a repartit
       assert.equal(driver.read(raw('out')).length, names.length);
     }
   }
+});
+
+test('one key that is written otherwise is a dead letter, also if it is the first and comes again', async () => {
+  const app = new Topology();
+  app
+    .stream(raw('a'))
+    .selectKey((id) => ({ id }))
+    .join(app.table(topic('b', { key: json<{ id: string }>(), value: text })), (_, found) => found, { name: 'j' })
+    .selectKey(String)
+    .to(raw('out'));
+  await using driver = new TestDriver(app, { partitions: 2, deadLetters: 'errors' });
+  await driver.send(raw('b'), ...Array(5).fill({ key: '{"z":1,"id":"x"}', value: 'odd', partition: 1 }));
+  await driver.send(raw('b'), { key: '{"id":"x"}', value: 'good' });
+  await driver.send(raw('a'), { key: 'k', value: 'x' });
+  assert.deepEqual([driver.read(raw('errors')).length, driver.read(raw('out'))[0]?.value], [5, 'good']);
 });
 
 test('a store whose keys were written otherwise is not used', async () => {

@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import type { Serde } from '@skarab/client';
 import { bytesOf } from '../core/formats/fields.ts';
-import { serializeNow, unwrapSerde } from '../core/formats/serdes.ts';
+import { serializeNow, unwrapSerde, usesRegistry } from '../core/formats/serdes.ts';
 import { throwTopologyError } from '../core/streams-error.ts';
 import type { GraphNode } from '../core/topology/graph-node.ts';
 
@@ -10,15 +10,15 @@ const SAMPLES = [1, 1n, 'a', '1', true];
 const CONTEXT = { topic: '', isKey: true };
 
 /**
- * Throws if the key serdes of these sources are known to differ. It also has each input compare its keys with those of
- * a repartition topic, because only the records show how another program writes them.
+ * Throws if the key serdes of these sources are known to differ. It also has their keys compared at run time,
+ * because only the records show how another program writes and partitions them.
  */
 export function requireMatchingKeys(nodes: readonly GraphNode[]): void {
   // The responses of a foreign-key join are not partitioned by their keys.
   const sources = nodes.map(({ source }) => source!).filter(({ writer }) => writer?.choosesPartition !== true);
-  const repartitioned = sources.find(({ role }) => role === 'internal');
+  const isAlone = sources.flatMap(({ topics }) => topics).length < 2;
   for (const [index, a] of sources.entries()) {
-    if (a.role !== 'internal' && repartitioned !== undefined) a.partitionedLike = repartitioned;
+    if (!isAlone) a.keyPeers = new Set([...(a.keyPeers ?? []), ...sources]);
     const b = sources.slice(index + 1).find(({ key }) => differ(unwrapSerde(a.key), unwrapSerde(key)));
     if (b !== undefined)
       throwTopologyError(
@@ -36,10 +36,6 @@ function differ(a: Serde<unknown>, b: Serde<unknown>): boolean {
     return (first !== undefined && usesRegistry(b)) || (second !== undefined && usesRegistry(a));
   });
 }
-
-/** Such a serde writes a schema ID that a serde without a registry cannot know. */
-const usesRegistry = ({ prepare, prepareTopic }: Serde<unknown>): boolean =>
-  prepare !== undefined && prepareTopic !== undefined;
 
 function encode(serde: Serde<unknown>, sample: unknown): Uint8Array | undefined {
   if (serde.prepareTopic !== undefined) return undefined;

@@ -14,6 +14,7 @@ import { SqliteEngine } from '../engines/sqlite-engine.ts';
 import { defaultStateDirectory } from '../engines/state-directory.ts';
 import { ChangelogGuard } from './changelog-guard.ts';
 import { ChangelogReader } from './changelog-reader.ts';
+import { CopartitionCheck } from './copartition-check.ts';
 import { GlobalTables } from './global-tables.ts';
 import { GroupSession } from './group-session.ts';
 import { InputReader } from './input-reader.ts';
@@ -26,12 +27,12 @@ import { RepartitionPurger } from './repartition-purger.ts';
 import { RoutedTargets } from './routed-targets.ts';
 import { checkSinks } from './sink-check.ts';
 import { StartChecks } from './start-checks.ts';
-import { TopicInspector } from './topic-inspector.ts';
 import { StateManager } from './state-manager.ts';
 import type { StreamsConfig } from './streams-options.ts';
 import { parseAddress } from './streams-settings.ts';
 import { StreamsTelemetry } from './streams-telemetry.ts';
 import { TaskLoop } from './task-loop.ts';
+import { TopicInspector } from './topic-inspector.ts';
 
 /**
  * The maximum fetch size, about a third of the consumer's default. It is enough to keep the tasks busy, and is kept
@@ -201,7 +202,8 @@ export class Member {
     });
     const shared = { plan, config, context, telemetry, inputs, group, topics };
     const checks = new StartChecks(shared, guard, this.#ending.signal);
-    return { ...shared, checks, stateManager, changelogReader, wake, interrupt, fail };
+    const copartitions = new CopartitionCheck(plan);
+    return { ...shared, checks, copartitions, stateManager, changelogReader, wake, interrupt, fail };
   }
 
   /** See `ClassicPorts.localStates`. The first call starts reading the disk, which a streams group has no use for. */

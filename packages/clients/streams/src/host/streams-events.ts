@@ -38,13 +38,19 @@ export const CHECK_CODES = [
   'CHANGELOG_DELETED',
   'CHANGELOG_NOT_COMPACTED',
   'REPARTITION_NOT_DRAINED',
+  'KEYS_NOT_COPARTITIONED',
 ] as const;
 
 /** The code of an error that the option `tolerate` can turn into a warning. */
 export type CheckCode = (typeof CHECK_CODES)[number];
 
 /** The code of a `warning` event. */
-export type WarningCode = CheckCode | 'CHANGELOG_RETENTION_TOO_SHORT' | 'WINDOWS_EXPIRED' | 'STREAM_TIME_LOST' | 'TOMBSTONES_MISSED';
+export type WarningCode =
+  | CheckCode
+  | 'CHANGELOG_RETENTION_TOO_SHORT'
+  | 'WINDOWS_EXPIRED'
+  | 'STREAM_TIME_LOST'
+  | 'TOMBSTONES_MISSED';
 
 /** Something that has happened in a running application. `message` is a sentence for a log. */
 export type StreamsEvent = { readonly message: string } & (

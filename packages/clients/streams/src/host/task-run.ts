@@ -8,7 +8,7 @@ import type { NamedTime } from '../core/formats/commit-metadata.ts';
 import { taskName } from '../core/runtime/assignment.ts';
 import { StreamsError } from '../core/streams-error.ts';
 import { Task } from '../core/task/task.ts';
-import type { TaskId, TaskOffset, TaskPorts, UpstreamReport } from '../core/task/task-ports.ts';
+import type { InputRecord, TaskId, TaskOffset, TaskPorts, UpstreamReport } from '../core/task/task-ports.ts';
 import { CorruptedStateError } from '../engines/engine.ts';
 import type { GlobalTables } from './global-tables.ts';
 import type { InputStart } from './input-reader.ts';
@@ -240,6 +240,7 @@ export class TaskRun {
         const records = assigned.takeFinished(RECORDS_PER_TAKE);
         inputs.reader.schedule();
         if (records.length === 0) continue;
+        this.#checkKeys(assigned, records);
         this.#task.add(topic, records);
         context.tracing?.received(records, config.applicationId, context.clock.nowMs());
       }
@@ -248,6 +249,15 @@ export class TaskRun {
       isStarved ||= !assigned.hasRecords && lag !== 0;
     }
     return isStarved;
+  }
+
+  /** @throws KafkaError with the code KEYS_NOT_COPARTITIONED. */
+  #checkKeys({ topic, partition }: AssignedPartition, records: readonly InputRecord[]): void {
+    const { copartitions, inputs, telemetry } = this.#dependencies;
+    const count = inputs.reader.context.cluster.metadata.partitionCountOf(topic);
+    const problem = copartitions.add(topic, partition, count, records);
+    const advice = 'make their producers agree, or repartition each input before it is joined or grouped';
+    if (problem !== undefined) telemetry.failCheck('KEYS_NOT_COPARTITIONED', problem, advice);
   }
 
   /**

@@ -31,6 +31,11 @@ export function unwrapSerde(serde: Serde<unknown>): Serde<unknown> {
   return inner === undefined ? serde : unwrapSerde(inner);
 }
 
+/** Such a serde writes a schema ID that a serde without a registry cannot know. */
+export function usesRegistry({ prepare, prepareTopic }: Serde<unknown>): boolean {
+  return prepare !== undefined && prepareTopic !== undefined;
+}
+
 /**
  * A serde that reads and writes Java's `Long` (eight bytes, big-endian) as a JavaScript number. It rejects fractions
  * and integers beyond 2^53. For larger integers, use the client's `int64`.

@@ -1,6 +1,6 @@
 /**
  * Notices keys that another program, or another serde, has written with other bytes than this application would. Such
- * keys would silently match nothing. That concerns all records, so the errors are fatal.
+ * keys would silently match nothing. If that concerns most keys, the error is fatal.
  */
 import { Buffer } from 'node:buffer';
 import { bytesOf, bytesOfKey } from '../formats/fields.ts';
@@ -26,13 +26,12 @@ export function checkStoredKeys(store: StateStore): StreamsError | undefined {
   else if (store.plan.layout.kind === 'versioned')
     ids = store.bytes.range('\0', undefined, false, SAMPLE_SIZE).map(([id]) => id.slice(4, -8));
 
-  for (const id of ids) {
-    const difference = findDifference(bytesOfKey(id), () => bytesOf(store.key.encode(store.key.decodeKey(id))));
-    if (difference === undefined) continue;
-    const message = `the keys in the store ${name} would not be found: ${difference}. ${ADVICE}, or reset the application.`;
-    return new StreamsError('TOPOLOGY', message);
-  }
-  return undefined;
+  const differences = ids.flatMap(
+    (id) => findDifference(bytesOfKey(id), () => bytesOf(store.key.encode(store.key.decodeKey(id)))) ?? [],
+  );
+  if (2 * differences.length <= ids.length) return undefined;
+  const message = `the keys in the store ${name} would not be found: ${differences[0]}. ${ADVICE}, or reset the application.`;
+  return new StreamsError('TOPOLOGY', message);
 }
 
 /** Describes how a key differs from what `encode` returns. Returns undefined if it does not. */

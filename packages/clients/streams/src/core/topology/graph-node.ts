@@ -28,8 +28,8 @@ export interface Source {
   readonly role: 'stream' | 'table' | 'global' | 'internal';
   /** For a repartition topic, the sink node that writes it. */
   readonly writer?: GraphNode;
-  /** For an input topic, a repartition topic whose keys must have the same bytes. */
-  partitionedLike?: Source;
+  /** The sources whose topics must have equal keys in the same partition, including this one. */
+  keyPeers?: ReadonlySet<Source>;
 }
 
 export interface GraphNode {
