@@ -102,12 +102,19 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
   readonly #genericWriters = new LoadingCache<string, TopicWriter<In> | Error>(MAX_READ_TOPICS);
   /** The topics that must be written synchronously with those schemas, keyed by `nameOf`. */
   readonly #synchronous = new Set<string>();
+  /** The registrations in flight of schemas with which values have already been serialized. */
+  readonly #unconfirmed = new Set<Promise<unknown>>();
+  /** Only a serde without a schema of its own has this method, so that callers need not ask the others. */
+  declare readonly confirmWrites?: () => Promise<void> | undefined;
 
   constructor(options: SerdeOptions, format: SchemaFormat<In, Out>, { hasIndexes = false, isGeneric = false } = {}) {
     this.#readSchemas = isGeneric ? ReadSchemas.of(options.registry) : undefined;
     this.#options = options;
     this.#format = format;
     this.#hasIndexes = hasIndexes;
+    if (isGeneric)
+      this.confirmWrites = () =>
+        this.#unconfirmed.size === 0 ? undefined : Promise.all(this.#unconfirmed).then(() => {});
   }
 
   serialize(
@@ -152,7 +159,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
         .load(name, register)
         .then((writer) => write(writer as TopicWriter<In>, value, context));
 
-    // A schema has the same ID in all subjects of a context, so the record need not wait for the registration.
+    // A schema has the same ID in all subjects of a context, so the value need not wait for the registration.
     const writer = {
       id,
       payload: schema.writer,
@@ -162,10 +169,16 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
     };
     this.#genericWriters.set(name, writer);
     this.#readersOf(context).readers.set(id, schemas.track(schema, context.isKey) as PayloadReader<Out>);
-    register().catch((error) => {
-      if (error instanceof RegistryError && error.retriable) this.#genericWriters.delete(name);
-      else this.#genericWriters.set(name, error);
-    });
+    const registration = register();
+    this.#unconfirmed.add(registration);
+    registration.then(
+      () => this.#unconfirmed.delete(registration),
+      (error) => {
+        this.#unconfirmed.delete(registration);
+        if (error instanceof RegistryError && error.retriable) this.#genericWriters.delete(name);
+        else this.#genericWriters.set(name, error);
+      },
+    );
     return write(writer, value, context);
   }
 

@@ -147,3 +147,25 @@ test('reads stored values whose schema their subject no longer lists', async (t)
   }
   assert.deepEqual(await broker.messages('errors'), []);
 });
+
+for (const guarantee of ['exactly-once', 'at-least-once'] as const)
+  test(`Avro without a schema writes no record with a schema that the subject rejects, with ${guarantee}`, async (t) => {
+    const { kafka, broker, start } = await sceneOf(t, { a: 1, out: 1, errors: 1 });
+    const stub = new RegistryStub();
+    const fetch: typeof stub.fetch = async (url, init) =>
+      url.includes('/out-value') && String(init.body).includes('note')
+        ? Response.json({ error_code: 409, message: 'the schema is incompatible' }, { status: 409 })
+        : stub.fetch(url, init);
+    const registry = new SchemaRegistry({ url: 'http://registry', fetch });
+    for (const [key, schema] of Object.entries({ rejected: SECOND, accepted: FIRST })) {
+      await using producer = kafka.producer({ value: avro<Sum>({ registry, schema }) });
+      await producer.send({ topic: 'a', key, value: { total: 1, note: '' } });
+    }
+
+    const app = new Topology();
+    const generic = { key: text, value: avro({ registry }) };
+    app.stream(topic('a', generic)).to(topic('out', generic));
+    await start(app, { guarantee, deadLetters: 'errors' });
+    const keysOf = async (name: string) => (await broker.waitForMessages(name, 1)).map(({ key }) => key);
+    assert.deepEqual([await keysOf('out'), await keysOf('errors')], [['accepted'], ['rejected']]);
+  });

@@ -67,4 +67,9 @@ export interface Serde<T> extends Serializer<T>, Deserializer<T> {
    *   it starts to load that, and throws an error with `isLoading: true`, so that the work is repeated.
    */
   prepareTopic?(context: SerdeContext, use: 'write' | 'read'): Promise<void>;
+  /**
+   * For a serde that serializes at once after `prepareTopic`, and registers a new schema only afterwards. It returns a
+   * promise while such a registration is in flight. The results of `serialize` may be sent only once that has resolved.
+   */
+  confirmWrites?(): Promise<void> | undefined;
 }

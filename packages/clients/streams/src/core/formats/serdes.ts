@@ -104,11 +104,12 @@ function windowedSerde<Key>(inner: Serde<Key>, endOf: ((startMs: number) => numb
  * inner serde's bytes within the wrapper's bytes.
  */
 export function wrapSerde<T>(
-  inner: Pick<Serde<unknown>, 'prepare' | 'prepareTopic'>,
+  inner: Pick<Serde<unknown>, 'prepare' | 'prepareTopic' | 'confirmWrites'>,
   extractInner: (bytes: Uint8Array) => readonly (Uint8Array | null)[],
   outer: Serde<T>,
 ): Serde<T> {
   if (inner.prepareTopic !== undefined) outer.prepareTopic = (context, use) => inner.prepareTopic!(context, use);
+  if (inner.confirmWrites !== undefined) outer.confirmWrites = () => inner.confirmWrites!();
   if (inner.prepare === undefined) return outer;
 
   outer.prepare = (bytes, context, record) => {

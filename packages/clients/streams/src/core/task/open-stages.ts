@@ -13,6 +13,7 @@ import { StageBuffer } from './stage-buffer.ts';
 import type { RecordHandler } from './stream-record.ts';
 import { TaskContext } from './task-context.ts';
 import type { TaskId, TaskOffset, TaskPorts, TaskSettings } from './task-ports.ts';
+import { UnconfirmedWrites } from './unconfirmed-writes.ts';
 
 export interface OpenedStages {
   /** The context of each stage. Each but the first has the buffer before it as its `inbox`. */
@@ -48,6 +49,7 @@ export function openStages(
     times,
     settings,
     hasTimedInputs,
+    unconfirmed: new UnconfirmedWrites(),
   };
   for (let count = Math.max(...stages.values()); count >= 0; count--) {
     const [next] = contexts;

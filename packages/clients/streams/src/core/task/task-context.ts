@@ -13,6 +13,7 @@ import { checkStoredKeys } from './key-checks.ts';
 import type { StageBuffer } from './stage-buffer.ts';
 import { NO_HEADERS, type RecordContext, type StreamRecord, TIMER_CONTEXT } from './stream-record.ts';
 import type { DropReason, OutgoingRecord, RecordFailure, TaskEvent, TaskPorts, TaskSettings } from './task-ports.ts';
+import type { UnconfirmedWrites } from './unconfirmed-writes.ts';
 import { WriteLimits } from './write-limits.ts';
 
 /** A buffer of updates that must be flushed before a commit. */
@@ -37,6 +38,7 @@ interface TaskDescription {
   readonly times: ReadonlyMap<string, number>;
   readonly settings: TaskSettings;
   readonly hasTimedInputs: boolean;
+  readonly unconfirmed: UnconfirmedWrites;
 }
 
 /** Does one page of a long-running job, and returns true if more work remains. */
@@ -171,6 +173,7 @@ export class TaskContext {
 
   /** Starts loading a serde's schemas. No record is processed until they are loaded. */
   prepare(serde: Serde<unknown>, topic: string, isKey: boolean, use: 'write' | 'read'): void {
+    if (use === 'write') this.#description.unconfirmed.watch(serde);
     const loading = serde.prepareTopic?.({ topic, isKey }, use);
     if (loading !== undefined) this.waitFor(loading, topic);
   }
@@ -191,6 +194,11 @@ export class TaskContext {
       this.fatal ??= { error: new StreamsError('SERDE_NOT_READY', message, { cause, retriable }) };
       finish();
     });
+  }
+
+  /** See `UnconfirmedWrites.check`. */
+  checkUnconfirmed(): void {
+    this.#description.unconfirmed.check(this);
   }
 
   wake(): void {
@@ -240,6 +248,7 @@ export class TaskContext {
   offer(record: OutgoingRecord): Error | undefined {
     this.isDirty = true;
     try {
+      if (this.next === undefined && this.#description.unconfirmed.hold(this, record)) return undefined;
       return this.ports.send(record);
     } catch (error) {
       return this.failFatally(error);

@@ -218,6 +218,7 @@ export class Task {
       }
 
       this.#throwIfFailed();
+      last.context.checkUnconfirmed();
       if (this.#isLoading) return undefined;
       this.#commitWork = undefined;
       last.context.isDirty = false;
@@ -260,6 +261,7 @@ export class Task {
       for (const calls of this.#calls) calls.checkDeadlines();
       return work();
     } finally {
+      this.#last.context.checkUnconfirmed();
       for (const { context } of this.#stages) context.isWorking = false;
       for (const time of this.#times) time.watchIdling(nowMs, this.#inputs.isKnown);
     }
