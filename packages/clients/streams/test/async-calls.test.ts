@@ -191,6 +191,38 @@ for (const [name, release] of Object.entries<
     assert.ok(runs > 2);
   });
 
+function* endless(): Generator<string> {
+  for (;;) yield 'x';
+}
+
+for (const [name, multiply] of Object.entries<(app: Topology) => Stream<string, string>>({
+  flatMapValues: (app) => app.stream(a).flatMapValues((value) => (value === 'many' ? endless() : [value])),
+  processValues: (app) => app.stream(a).processValues({}, (value) => (value === 'many' ? endless() : [value])),
+  join: (app) => app.stream(a).join(app.stream(b), (value) => value, { name: 'j', within: 10 }),
+  timer: (app) => {
+    const run = ({ timestamp }: { timestamp: number }) => (timestamp === 1 ? endless() : [].values());
+    return app.stream(a).process({}, (value, { key }) => (value === 'many' ? [] : [{ key, value }]), {
+      timers: [{ every: 1, by: 'stream-time', run: (context) => run(context).map((value) => ({ key: 'k', value })) }],
+    });
+  },
+}))
+  test(`bounds the calls for the results of one ${name}, and goes on after one dead letter`, async () => {
+    let [running, most] = [0, 0];
+    const call: Call = async (value) => {
+      most = Math.max(most, ++running);
+      await undefined;
+      running--;
+      return value;
+    };
+    const app = built((app) => multiply(app).mapAsync(call, { concurrency: 4, maxCallsPerRecord: 300 }).to(out));
+    const host = new Host(app, { deadLetters: 'errors' });
+    if (name === 'join') host.add('b', ['one', 'x', 0], ...Array<Entry>(400).fill(['k', 'x', 0]));
+    host.add('a', ['k', 'many', 1], ['one', 'next', 2]);
+    const results = await host.settle();
+    assert.deepEqual([results.length, results.at(-1), most], [301, 'next', 4]);
+    assert.match(host.events.map(({ message }) => message).join('\n'), /^[^\n]*more than 300 results[^\n]*$/);
+  });
+
 test('a staged store reads like a store that has all its writes, however many of them are deferred', () => {
   const random = seededRandom(SEED);
   const [model, deferred] = [new MemoryStore(), [] as (() => void)[]];

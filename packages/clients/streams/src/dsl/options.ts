@@ -240,6 +240,11 @@ export interface AsyncOptions extends Named {
   /** The maximum number of concurrent calls per task. Default: 16. */
   readonly concurrency?: number | undefined;
   /**
+   * How many calls one input record or one run of a timer may cause, through `flatMap`, `process` or a join. Their
+   * results wait in memory for one commit. At this limit, the step that has further results fails. Default: 250,000.
+   */
+  readonly maxCallsPerRecord?: number | undefined;
+  /**
    * The time limit of each attempt. An attempt that takes longer is aborted, and fails with the code CALL_TIMEOUT. It
    * may be longer than the transaction timeout. Default: 30 s.
    */

@@ -57,7 +57,14 @@ export function writeTo(
 }
 
 export function callAsync(flow: Flow, call: unknown, options: AsyncOptions): Flow {
-  checkOptions(options, 'mapAsync', ['concurrency', 'timeout', 'retries', 'retryDelay', 'retryIf']);
+  checkOptions(options, 'mapAsync', [
+    'concurrency',
+    'maxCallsPerRecord',
+    'timeout',
+    'retries',
+    'retryDelay',
+    'retryIf',
+  ]);
   const concurrency = parseCount(options.concurrency, 'concurrency') ?? 16;
   const { retries = 0, retryDelay, retryIf } = options;
   if (!(retries >= 0 && Math.floor(retries) === retries))
@@ -68,6 +75,7 @@ export function callAsync(flow: Flow, call: unknown, options: AsyncOptions): Flo
   const operator = asyncCalls({
     call: call as CallSpec['call'],
     concurrency,
+    maxCallsPerRecord: parseCount(options.maxCallsPerRecord, 'maxCallsPerRecord') ?? 250_000,
     timeoutMs: parseDurationMs(options.timeout ?? '30s', 'timeout', 1),
     retries,
     retryDelayMs: parseDurationMs(retryDelay ?? '100ms', 'retryDelay'),

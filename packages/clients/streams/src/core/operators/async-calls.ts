@@ -6,7 +6,7 @@ import { messageOf, StreamsError } from '../streams-error.ts';
 import { describeInput } from '../task/failures.ts';
 import type { Operator, ProcessorNode } from '../task/processor-node.ts';
 import type { PendingCalls } from '../task/stage-buffer.ts';
-import { createRecord, type RecordContext, type StreamRecord } from '../task/stream-record.ts';
+import { createRecord, type RecordContext, type StreamRecord, TIMER_CONTEXT } from '../task/stream-record.ts';
 import type { Header } from '../task/task-ports.ts';
 
 /** The context that a `mapAsync` function receives in addition to the value. */
@@ -26,6 +26,7 @@ export interface CallContext<Key> {
 export interface CallSpec {
   readonly call: (value: unknown, context: CallContext<unknown>) => unknown;
   readonly concurrency: number;
+  readonly maxCallsPerRecord: number;
   readonly timeoutMs: number;
   readonly retries: number;
   readonly retryDelayMs: number;
@@ -102,6 +103,8 @@ class CallQueue implements PendingCalls {
   readonly #active = new Set<Call>();
   #unforwarded = 0;
   #hasWoken = false;
+  /** The latest record or timer that has caused calls, and how many. All timers have the same context. */
+  readonly #cause = { recordContext: TIMER_CONTEXT, barriers: 0, count: 0 };
 
   constructor(spec: CallSpec, node: ProcessorNode) {
     this.#spec = spec;
@@ -130,9 +133,18 @@ class CallQueue implements PendingCalls {
       outcome: undefined,
     };
     this.#unforwarded++;
+    this.#currentCause().count++;
     this.#node.task.inbox!.add(() => this.#forward(call), 0, call);
     this.#waiting.push(call);
     this.#startCalls();
+  }
+
+  checkLimit(): void {
+    const { maxCallsPerRecord } = this.#spec;
+    if (this.#currentCause().count < maxCallsPerRecord) return;
+    throw new RangeError(
+      `it has more than ${maxCallsPerRecord} results for ${this.#node.name}, which must all wait in memory for one commit; add repartition before that step, or raise its maxCallsPerRecord`,
+    );
   }
 
   checkDeadlines(): void {
@@ -157,6 +169,17 @@ class CallQueue implements PendingCalls {
       if (running !== undefined) Attempt.abort(running, reason);
     }
     this.#active.clear();
+  }
+
+  #currentCause(): { count: number } {
+    const { recordContext, barriersAdded } = this.#node.task.inbox!;
+    const cause = this.#cause;
+    if (cause.recordContext !== recordContext || cause.barriers !== barriersAdded) {
+      cause.recordContext = recordContext;
+      cause.barriers = barriersAdded;
+      cause.count = 0;
+    }
+    return cause;
   }
 
   #forward({ record, hasFailed, outcome }: Call): void {

@@ -73,7 +73,7 @@ export function processor(spec: ProcessorSpec): Operator {
     const timers = spec.timers.map(({ everyMs, by, run }): Timer => {
       const receive = (record: StreamRecord): void =>
         backlog.forEach(node, record, requireIterable(run(createContext(record)) ?? []), (result) =>
-          node.forward(toStreamRecord(task, result as Result, record)),
+          node.forwardOneOfMany(toStreamRecord(task, result as Result, record)),
         );
       const fire = backlog.inOrder(node, node.guard(receive));
       return { everyMs, by, fire: (timeMs) => fire(createRecord(null, null, Math.floor(timeMs), NO_HEADERS)) };
@@ -82,7 +82,7 @@ export function processor(spec: ProcessorSpec): Operator {
 
     return backlog.inOrder(node, (record) => {
       for (const result of requireIterable(spec.process(record.value, createContext(record)) ?? []))
-        node.forward(
+        node.forwardOneOfMany(
           spec.keepsKey
             ? createRecord(record.key, result ?? null, record.timestamp, record.headers)
             : toStreamRecord(task, result as Result, record),

@@ -54,7 +54,7 @@ export function map(mapper: Mapper<Pair>): Operator {
 }
 
 export function flatMapValues(mapper: Mapper<Iterable<unknown>>): Operator {
-  return ({ forward }) =>
+  return ({ forwardOneOfMany: forward }) =>
     ({ key, value, timestamp, headers }) => {
       for (const each of requireIterable(mapper(value, key)))
         forward(createRecord(key, each ?? null, timestamp, headers));
@@ -62,7 +62,7 @@ export function flatMapValues(mapper: Mapper<Iterable<unknown>>): Operator {
 }
 
 export function flatMap(mapper: Mapper<Iterable<Pair>>): Operator {
-  return ({ forward }) =>
+  return ({ forwardOneOfMany: forward }) =>
     (record) => {
       for (const pair of requireIterable(mapper(record.value, record.key)))
         forward(createRecord(requireKeyValue(pair).key ?? null, pair.value ?? null, record.timestamp, record.headers));

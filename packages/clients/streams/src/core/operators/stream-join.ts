@@ -88,7 +88,7 @@ export function joinSide(spec: StreamJoinSpec, isLeft: boolean): Operator {
           const otherMs = others.timeOf(id);
           isUnmatched = false;
           unmatched?.remove(unmatchedKey(otherMs, !isLeft, keyBytes), timestamp);
-          node.forward(
+          node.forwardOneOfMany(
             createRecord(
               key,
               join(value, others.value.decodeTimestamped(timestamped), key) ?? null,

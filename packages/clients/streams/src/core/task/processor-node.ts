@@ -13,6 +13,11 @@ export class ProcessorNode {
   readonly children: readonly RecordHandler[];
   /** Passes a record to all child nodes. Errors in the children go to the error handler before this returns. */
   readonly forward: RecordHandler;
+  /**
+   * Like `forward`, for one of any number of results of a record or timer. It throws if those have caused too many
+   * `mapAsync` calls, and so ends the caller's loop.
+   */
+  readonly forwardOneOfMany: RecordHandler;
 
   constructor(name: string, task: TaskContext, children: readonly RecordHandler[]) {
     this.name = name;
@@ -23,6 +28,15 @@ export class ProcessorNode {
         ? children[0]!
         : (record) => {
             for (const child of children) child(record);
+          };
+
+    const buffer = task.next?.inbox;
+    this.forwardOneOfMany =
+      buffer === undefined
+        ? this.forward
+        : (record) => {
+            for (const calls of buffer.calls) calls.checkLimit();
+            this.forward(record);
           };
   }
 

@@ -47,6 +47,8 @@ export interface PendingCalls {
   /** Whether too many results wait behind a slow call. */
   readonly isFull: boolean;
   readonly deadlineMs: number;
+  /** @throws RangeError if the current record has caused as many calls as one record may. */
+  checkLimit(): void;
   /** Times out the calls that have taken too long, and starts the retries that are due. */
   checkDeadlines(): void;
   abort(): void;
@@ -94,11 +96,17 @@ export class StageBuffer implements StageInput {
   #released = 0;
   #settled = 0;
   #barriers = 0;
+  #barriersAdded = 0;
   #sinceBarrier = 0;
   #size = 0;
 
   constructor(from: StageState) {
     this.#from = from;
+  }
+
+  /** How many barriers have been added so far. */
+  get barriersAdded(): number {
+    return this.#barriersAdded;
   }
 
   /** The context of the record that the earlier stage is processing. */
@@ -129,6 +137,7 @@ export class StageBuffer implements StageInput {
 
   addBarrier(barrier: Barrier): void {
     this.#barriers++;
+    this.#barriersAdded++;
     this.#sinceBarrier = 0;
     this.#push(barrier, 0, undefined);
   }
