@@ -30,6 +30,7 @@ export type {
   AggregationOptions,
   Aggregator,
   AsyncOptions,
+  Emit,
   ForeignKeyOptions,
   GlobalJoinOptions,
   GraceOptions,

@@ -3,7 +3,17 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { json, type Serde, text } from '@skarab/client';
 import type { ProtobufSerde } from '@skarab/serde';
-import { long, nullable, type Stream, type Table, TestDriver, Topology, topic, windowed } from '../src/index.ts';
+import {
+  long,
+  nullable,
+  type Stream,
+  type Table,
+  TestDriver,
+  Topology,
+  topic,
+  type Windowed,
+  windowed,
+} from '../src/index.ts';
 
 type State = 'open' | 'paid';
 type CustomerId = string & { readonly brand: 'customer' };
@@ -90,7 +100,28 @@ function narrowing(app: Topology, driver: TestDriver, proto: ProtobufSerde<{ id?
     .to(messages);
   void driver.send(messages, { value: {} });
 }
-void [unionsAndBrands, helpers, narrowing];
+
+function finalResults(app: Topology, emit: 'updates' | 'final'): void {
+  const windows = app.stream(labels).groupByKey().windowedBy({ size: '1m' });
+  const sum = { value: long, initial: () => 0 };
+  windows.count({ emit: 'final' }).toStream() satisfies Stream<Windowed<string>, number>;
+  windows.reduce((a, b) => a + b, { emit: 'final' }).toStream() satisfies Stream<Windowed<string>, string>;
+  windows.aggregate({ ...sum, add: (total) => total + 1, emit: 'final' }).toStream() satisfies Stream<
+    Windowed<string>,
+    number
+  >;
+  windows.count().suppress({ until: 'window-closes' }).toStream() satisfies Stream<Windowed<string>, number>;
+  windows.count({ emit: 'final' }) satisfies Table<Windowed<string>, number>;
+  windows.count({ emit: 'final' }).join(windows.count(), (a, b) => a / b);
+
+  // @ts-expect-error: an update may be a tombstone.
+  windows.count().toStream() satisfies Stream<Windowed<string>, number>;
+  // @ts-expect-error: these may be updates.
+  windows.count({ emit }).toStream() satisfies Stream<Windowed<string>, number>;
+  // @ts-expect-error: these are updates.
+  windows.count().suppress({ until: '1s' }).toStream() satisfies Stream<Windowed<string>, number>;
+}
+void [unionsAndBrands, helpers, narrowing, finalResults];
 
 test('groups by a union of strings with the serde text', async () => {
   const app = new Topology();

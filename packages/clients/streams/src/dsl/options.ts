@@ -200,12 +200,15 @@ export interface SessionWindows extends GraceOptions {
 /** The definition of tumbling, hopping, sliding or session windows. */
 export type Windows = TimeWindows | SlidingWindows | SessionWindows;
 
+/** Which results of a window are sent; see `WindowedOptions`. */
+export type Emit = 'updates' | 'final';
+
 /** The store options of a windowed table. */
-export interface WindowedOptions extends Named, StoreOptions {
+export interface WindowedOptions<E extends Emit = Emit> extends Named, StoreOptions {
   /**
    * `updates` sends each change of a window. `final` sends one result when the window has closed. Default: `updates`.
    */
-  readonly emit?: 'updates' | 'final' | undefined;
+  readonly emit?: E | undefined;
   /**
    * How long windows remain queryable, measured from a window's start or a session's end. The minimum, which is also
    * the default, is the time for which a window accepts records, including the grace period.
@@ -214,7 +217,7 @@ export interface WindowedOptions extends Named, StoreOptions {
 }
 
 /** The options of an aggregation: `WindowedOptions` if it is windowed, and otherwise `TableOptions`. */
-export type AggregationOptions<W> = W extends Windows ? WindowedOptions : TableOptions;
+export type AggregationOptions<W, E extends Emit = Emit> = W extends Windows ? WindowedOptions<E> : TableOptions;
 
 /** The key type of an aggregation's result: `Windowed<Key>` if it is windowed, and otherwise `Key`. */
 export type ResultKey<Key, W> = W extends Windows ? Windowed<Key> : Key;

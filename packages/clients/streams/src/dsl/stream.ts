@@ -460,11 +460,11 @@ export class Stream<K, V> {
 
 /**
  * A table with the latest value of each key, like Java's `KTable`. A tombstone deletes its key and is passed
- * downstream; mappers and predicates are not called for it.
+ * downstream; mappers and predicates are not called for it. `E` is `final` for a table of final results.
  */
-export class Table<K, V> {
+export class Table<K, V, E extends O.Emit = O.Emit> {
   /** Only for the compiler. It does not exist at run time. */
-  declare readonly types?: { readonly kind: 'table'; readonly key: K; readonly value: V };
+  declare readonly types?: { readonly kind: 'table'; readonly key: K; readonly value: V; readonly emit: E };
   /** @internal */
   readonly flow: TableFlow;
 
@@ -666,10 +666,25 @@ export class Table<K, V> {
    *   .count({ name: 'hourly' })
    *   .suppress({ name: 'hourly-final', until: 'window-closes' });
    */
-  suppress(options: O.SuppressOptions<K>): Table<K, V> {
+  suppress<Until extends O.SuppressOptions<K>['until']>(
+    options: O.SuppressOptions<K> & { readonly until: Until },
+  ): Table<K, V, [Until] extends ['window-closes'] ? 'final' : O.Emit> {
     return new Table(suppressTable(this.flow, options));
   }
 
+  /**
+   * Converts a table of final results to a stream. None of its values is null, because a final result is never deleted.
+   * It does not cause repartitioning.
+   *
+   * @example
+   * orders
+   *   .groupByKey()
+   *   .windowedBy({ size: '1h' })
+   *   .count({ name: 'hourly', emit: 'final' })
+   *   .toStream()
+   *   .filter((count) => count > 100);
+   */
+  toStream(this: { readonly types?: { readonly emit: 'final' } }, options?: O.Named): Stream<K, V>;
   /**
    * Converts the table to a stream of its updates. A deletion becomes a record with a null value. It does not cause
    * repartitioning.
@@ -677,7 +692,8 @@ export class Table<K, V> {
    * @example
    * customers.toStream().forEach((customer, id) => console.log(id, customer === null ? 'deleted' : customer.name));
    */
-  toStream(options?: O.Named): Stream<K, V | null> {
+  toStream(options?: O.Named): Stream<K, V | null>;
+  toStream(options?: O.Named): unknown {
     return new Stream(appendStateless(this.flow, 'KTABLE-TOSTREAM', stateless.passThrough, 'nothing', options));
   }
 
@@ -743,7 +759,7 @@ export class GroupedStream<K, V, W extends O.Windows | undefined = undefined> {
    * @example
    * orders.groupBy((order) => order.productId, { key: text }).count({ name: 'orders-per-product' });
    */
-  count(options?: O.AggregationOptions<W>): Table<O.ResultKey<K, W>, number> {
+  count<E extends O.Emit = O.Emit>(options?: O.AggregationOptions<W, E>): Table<O.ResultKey<K, W>, number, E> {
     return new Table(aggregateStream(this.grouping, defineCount(options ?? {}), this.#windows));
   }
 
@@ -754,10 +770,10 @@ export class GroupedStream<K, V, W extends O.Windows | undefined = undefined> {
    * @example
    * orders.groupByKey().reduce((largest, order) => (order.cents > largest.cents ? order : largest), { name: 'largest' });
    */
-  reduce(
+  reduce<E extends O.Emit = O.Emit>(
     reducer: O.Aggregator<K, W extends undefined ? Some<V> : V, Some<V>>,
-    options?: O.AggregationOptions<W>,
-  ): Table<O.ResultKey<K, W>, Some<V>> {
+    options?: O.AggregationOptions<W, E>,
+  ): Table<O.ResultKey<K, W>, Some<V>, E> {
     return new Table(
       aggregateStream(this.grouping, defineReduce(this.grouping, reducer, undefined, options ?? {}), this.#windows),
     );
@@ -772,12 +788,12 @@ export class GroupedStream<K, V, W extends O.Windows | undefined = undefined> {
    *   .groupBy((order) => order.customerId, { key: text })
    *   .aggregate({ name: 'revenue', value: long, initial: () => 0, add: (sum, order) => sum + order.cents });
    */
-  aggregate<R>(
+  aggregate<R, E extends O.Emit = O.Emit>(
     options: O.InitializerOptions<R> & {
       readonly add: O.Aggregator<K, W extends undefined ? Some<V> : V, NoInfer<R>>;
     } & O.SessionMergeOptions<K, NoInfer<R>, W> &
-      O.AggregationOptions<W>,
-  ): Table<O.ResultKey<K, W>, R> {
+      O.AggregationOptions<W, E>,
+  ): Table<O.ResultKey<K, W>, R, E> {
     return new Table(aggregateStream(this.grouping, defineAggregate(options), this.#windows));
   }
 }
