@@ -11,22 +11,28 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Consumed;
+import org.apache.kafka.streams.kstream.EmitStrategy;
 import org.apache.kafka.streams.kstream.Grouped;
+import org.apache.kafka.streams.kstream.JoinWindows;
 import org.apache.kafka.streams.kstream.Joined;
 import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.KTable;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.kstream.SessionWindows;
+import org.apache.kafka.streams.kstream.StreamJoined;
 import org.apache.kafka.streams.kstream.Suppressed;
 import org.apache.kafka.streams.kstream.TableJoined;
 import org.apache.kafka.streams.kstream.TimeWindows;
 import org.apache.kafka.streams.processor.StateStore;
+import org.apache.kafka.streams.state.Stores;
+import org.apache.kafka.streams.state.WindowStore;
 
 /**
  * Runs the topologies of topologies.ts with Java's library. It is controlled like main.ts; options with a dot are
@@ -109,6 +115,7 @@ public class StreamsMember {
           .count(store("sessions", LONG))
           .toStream((session, count) -> session.key() + "@" + session.window().start() + "-" + session.window().end())
           .to(output, Produced.with(TEXT, LONG));
+      case "cards" -> cards(app, input, output);
       case "shop" -> shop(app, input, output);
       default -> throw new IllegalArgumentException(topology);
     }
@@ -139,6 +146,27 @@ public class StreamsMember {
         .reduce((a, b) -> b.bids() > a.bids() ? b : a, store("hottest", item))
         .toStream()
         .to(output, Produced.with(TEXT, item));
+  }
+
+  static void cards(StreamsBuilder app, String input, String output) {
+    var second = Duration.ofSeconds(1);
+    var payments = texts(app, input);
+    var groups = payments.groupByKey();
+    for (int index = 0; index < 40; index++) {
+      String prefix = index + "@";
+      groups.windowedBy(TimeWindows.ofSizeWithNoGrace(second))
+          .emitStrategy(EmitStrategy.onWindowClose())
+          .count(StreamsMember.<Long, WindowStore<Bytes, byte[]>>store("payments-of-a-card-in-a-window-" + index, LONG).withRetention(Duration.ofHours(1)))
+          .toStream((window, count) -> prefix + window.window().start())
+          .to(output, Produced.with(TEXT, LONG));
+    }
+
+    groups.windowedBy(SessionWindows.ofInactivityGapWithNoGrace(second)).count(store("visits", LONG));
+    payments.leftJoin(texts(app, input + "-refunds"), (payment, refund) -> payment, JoinWindows.ofTimeDifferenceWithNoGrace(second),
+        StreamJoined.with(TEXT, TEXT, TEXT).withStoreName("refunded").withName("refunded"));
+    KTable<String, String> limits = app.table(input + "-limits", Consumed.with(TEXT, TEXT),
+        Materialized.<String, String>as(Stores.persistentVersionedKeyValueStore("limits", Duration.ofHours(1))).withKeySerde(TEXT).withValueSerde(TEXT));
+    payments.join(limits, (payment, limit) -> payment, Joined.with(TEXT, TEXT, TEXT, "limited", second));
   }
 
   static void shop(StreamsBuilder app, String input, String output) {

@@ -37,6 +37,9 @@ export interface Bid {
   readonly extra: string;
 }
 
+/** So many that the commit metadata has its compact form. */
+export const CARD_WINDOWS = 40;
+
 const texts = (name: string) => topic(name, { key: text, value: text });
 const numbers = (name: string) => topic(name, { key: text, value: long });
 const objects = <T>(name: string) => topic(name, { key: text, value: json<T>() });
@@ -110,6 +113,22 @@ const TOPOLOGIES: Record<string, (app: Topology, input: string, output: string) 
       .toStream()
       .selectKey((_, { key, start, end }) => `${key}@${start}-${end}`)
       .to(numbers(output)),
+  cards(app, input, output) {
+    const payments = app.stream(texts(input));
+    const groups = payments.groupByKey();
+    for (let index = 0; index < CARD_WINDOWS; index++)
+      groups
+        .windowedBy({ size: '1s' })
+        .count({ name: `payments-of-a-card-in-a-window-${index}`, emit: 'final', retention: '1h' })
+        .toStream()
+        .selectKey((_, { start }) => `${index}@${start}`)
+        .to(numbers(output));
+
+    groups.windowedBy({ gap: '1s' }).count({ name: 'visits' });
+    payments.leftJoin(app.stream(texts(`${input}-refunds`)), String, { name: 'refunded', within: '1s' });
+    const limits = app.table(texts(`${input}-limits`), { name: 'limits', history: '1h', timestamp: (_, __, at) => at });
+    payments.join(limits, String, { name: 'limited', grace: '1s' });
+  },
   shop(app, input, output) {
     const customers = app.table(texts(`${input}-customers`), { name: 'customers' });
     app

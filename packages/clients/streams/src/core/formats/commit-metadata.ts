@@ -3,8 +3,9 @@
  * always 2), the partition time (8 bytes) and an optional list of named timestamps. Java preserves the entries whose
  * names it does not know.
  *
- * If that would exceed the brokers' default limit, the times follow the list in a compact form, which Java ignores. It
- * has, for each distinct time: the time (8 bytes), a count (4 bytes), and a hash of each name.
+ * If that would exceed the brokers' default limit, our own times follow the list in a compact form, which Java ignores.
+ * It has, for each distinct time: the time (8 bytes), a count (4 bytes), and a hash of each name. The close times of
+ * windows, which Java reads, take that form only as a last resort.
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
@@ -36,18 +37,29 @@ export function findTime(times: ReadonlyMap<string, number>, name: string): numb
   return times.get(name) ?? (times.size === 0 ? undefined : times.get(nameOfHash(hashOf(name))));
 }
 
-export function writeCommitMetadata({ partitionTimeMs, times }: CommitMetadata): string {
-  const plain = writeList(partitionTimeMs, times).finish();
-  if (plain.length <= MAX_SIZE) return plain.toString('base64');
+/** Whether Java's library reads and advances this time. All other names have a `#`. */
+export const isCloseTime = (name: string): boolean => !name.includes('#');
 
+export function writeCommitMetadata({ partitionTimeMs, times }: CommitMetadata): string {
+  let bytes = writeList(partitionTimeMs, times).finish();
+  if (bytes.length > MAX_SIZE) bytes = writeCompact(partitionTimeMs, times, isCloseTime);
+  if (bytes.length > MAX_SIZE) bytes = writeCompact(partitionTimeMs, times, () => false);
+  return bytes.toString('base64');
+}
+
+function writeCompact(
+  partitionTimeMs: number,
+  times: readonly NamedTime[],
+  isListed: (name: string) => boolean,
+): Buffer {
   const watermark = times.find(([name]) => name === WATERMARK) ?? [WATERMARK, -1];
-  const writer = writeList(partitionTimeMs, [watermark]);
-  const others = times.filter((entry) => entry !== watermark);
+  const writer = writeList(partitionTimeMs, [watermark, ...times.filter(([name]) => isListed(name))]);
+  const others = times.filter((entry) => entry !== watermark && !isListed(entry[0]));
   for (const [timeMs, entries] of Map.groupBy(others, ([, timeMs]) => timeMs)) {
     writer.integer(timeMs, 8).integer(entries.length, 4);
     for (const [name] of entries) writer.raw(hashOf(name));
   }
-  return writer.finish().toString('base64');
+  return writer.finish();
 }
 
 function writeList(partitionTimeMs: number, times: CommitMetadata['times']): FieldWriter {

@@ -1,6 +1,6 @@
 /** Creates the stages of a task, and initializes and connects their processors. */
 import { getOrInsert } from '@skarab/base';
-import { findTime, readCommitMetadata } from '../formats/commit-metadata.ts';
+import { findTime, isCloseTime, readCommitMetadata } from '../formats/commit-metadata.ts';
 import { StagedStore } from '../state/staged-store.ts';
 import { fullNameOf, type GraphNode } from '../topology/graph-node.ts';
 import { type TimedRepartition, topicsOf, withAncestors } from '../topology/lineage.ts';
@@ -37,7 +37,7 @@ export function openStages(
     times.set(name, Math.max(times.get(name) ?? -1, timeMs));
   // The offsets may be from an earlier topology. They are newer only in the close times, which Java also advances.
   for (const [name, timeMs] of ports.savedTimes ?? [])
-    times.set(name, name.includes('#') ? timeMs : Math.max(findTime(times, name) ?? -1, timeMs));
+    times.set(name, isCloseTime(name) ? Math.max(findTime(times, name) ?? -1, timeMs) : timeMs);
 
   const contexts: TaskContext[] = [];
   const { applicationId, globalStores } = plan;
