@@ -98,7 +98,7 @@ test('drops the state of a changelog that was created again, even if that has th
   await first.running(1);
   await first.streams.close();
   await admin.deleteTopics(CHANGELOG);
-  await broker.createTopic({ topic: CHANGELOG, partitions: 1 });
+  await broker.createTopic({ topic: CHANGELOG, partitions: 1, configs: { 'cleanup.policy': 'compact' } });
   await broker.produce(CHANGELOG, { key: 'new', value: '2' });
   const second = await start(app);
   await second.running(1);
