@@ -23,7 +23,8 @@ import type { WantedInput } from './input-reader.ts';
 import type { MemberDependencies } from './member-dependencies.ts';
 import { attemptWithState } from './restore-retries.ts';
 import type { TaskPhase } from './streams-events.ts';
-import { type RunDependencies, TaskRun, type TaskStart } from './task-run.ts';
+import { type RunDependencies, TaskRun } from './task-run.ts';
+import type { TaskStart } from './task-start.ts';
 import type { StoreState, TaskState } from './task-state.ts';
 
 /**

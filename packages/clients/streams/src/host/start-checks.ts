@@ -7,14 +7,25 @@
  */
 import { backoffMs, KafkaError, sleep } from '@skarab/base';
 import type { TopicPartition } from '@skarab/client';
-import { type CommittedPosition, nameOf } from '@skarab/client/internal';
+import { type ClientContext, type CommittedPosition, nameOf } from '@skarab/client/internal';
 import { ChangelogStamps } from '../core/runtime/changelog-stamps.ts';
 import { findChangelogInputs } from '../core/topology/changelog-inputs.ts';
-import { inputsOf, type StorePlan, type Subtopology, type TopicConfigs } from '../core/topology/plan.ts';
+import { inputsOf, type Plan, type StorePlan, type Subtopology, type TopicConfigs } from '../core/topology/plan.ts';
 import type { ChangelogGuard } from './changelog-guard.ts';
-import type { MemberDependencies } from './member-dependencies.ts';
+import type { GroupSession } from './group-session.ts';
+import type { InputReader } from './input-reader.ts';
+import type { StreamsTelemetry } from './streams-telemetry.ts';
+import type { TopicInspector } from './topic-inspector.ts';
 
-type CheckDependencies = Pick<MemberDependencies, 'plan' | 'context' | 'telemetry' | 'inputs' | 'group' | 'topics'>;
+interface CheckDependencies {
+  readonly plan: Plan;
+  readonly context: ClientContext;
+  readonly telemetry: StreamsTelemetry;
+  readonly inputs: InputReader;
+  readonly group: GroupSession;
+  readonly topics: TopicInspector;
+}
+
 type GroupOffset = TopicPartition & CommittedPosition;
 
 const TIMEOUT_MS = 5000;

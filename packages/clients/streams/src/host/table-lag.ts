@@ -8,7 +8,7 @@ import type { AssignedPartition } from '@skarab/client/internal';
 import { findTime, type NamedTime, readCommitMetadata } from '../core/formats/commit-metadata.ts';
 import { tableInputsOf } from '../core/topology/plan.ts';
 import type { MemberDependencies } from './member-dependencies.ts';
-import type { TaskStart } from './task-run.ts';
+import type { TaskStart } from './task-start.ts';
 import { explainGap } from './tombstone-check.ts';
 
 const NAME = '#synced';

@@ -8,7 +8,7 @@ import type { NamedTime } from '../core/formats/commit-metadata.ts';
 import { taskName } from '../core/runtime/assignment.ts';
 import { StreamsError } from '../core/streams-error.ts';
 import { Task } from '../core/task/task.ts';
-import type { InputRecord, TaskId, TaskOffset, TaskPorts, UpstreamReport } from '../core/task/task-ports.ts';
+import type { InputRecord, TaskPorts, UpstreamReport } from '../core/task/task-ports.ts';
 import { CorruptedStateError } from '../engines/engine.ts';
 import type { GlobalTables } from './global-tables.ts';
 import type { InputStart } from './input-reader.ts';
@@ -16,16 +16,8 @@ import type { MemberDependencies } from './member-dependencies.ts';
 import type { RecordCollector } from './record-collector.ts';
 import { TableLag } from './table-lag.ts';
 import { TaskChangelogs } from './task-changelogs.ts';
-import type { TaskState } from './task-state.ts';
+import type { TaskStart } from './task-start.ts';
 import { tracedPorts } from './traced-ports.ts';
-
-/** The result of restoring a task: its state, its committed offsets, and where each input starts. */
-export interface TaskStart {
-  readonly id: TaskId;
-  readonly state: TaskState | undefined;
-  readonly committed: readonly TaskOffset[];
-  readonly inputs: readonly InputStart[];
-}
 
 export interface RunDependencies {
   readonly collector: RecordCollector;

@@ -7,24 +7,12 @@
  */
 import { findTime, type NamedTime, readCommitMetadata, writeCommitMetadata } from '../formats/commit-metadata.ts';
 import { buildTimesRecord } from '../formats/saved-times.ts';
-import type { ByteStore } from '../state/byte-store.ts';
 import type { Barrier } from '../task/stage-buffer.ts';
-import type { OutgoingRecord, TaskOffset } from '../task/task-ports.ts';
+import type { TaskOffset } from '../task/task-ports.ts';
 import { topicsOf } from '../topology/lineage.ts';
-import type { Plan, StorePlan, Subtopology } from '../topology/plan.ts';
+import type { Plan, Subtopology } from '../topology/plan.ts';
+import type { LoggedStore } from './logged-store.ts';
 import { WindowRenewal } from './window-renewal.ts';
-
-/** A restored store that writes a changelog of its own. */
-export interface LoggedStore {
-  readonly plan: StorePlan;
-  readonly bytes: ByteStore;
-  readonly partition: number;
-  /** The times in its changelog, if that has any. */
-  readonly times: string | undefined;
-  /** The `retention.ms` of its changelog, or Infinity. */
-  readonly retentionMs: number;
-  readonly send: (record: OutgoingRecord) => void;
-}
 
 const RENEWED = '#renewed';
 const partitionTimeName = (topic: string): string => `#partition ${topic}`;

@@ -9,7 +9,7 @@ import { fieldOfKey, timeAt, timestampOf } from '../formats/fields.ts';
 import type { ByteKey } from '../state/byte-store.ts';
 import { WindowStore } from '../state/window-store.ts';
 import { NO_HEADERS } from '../task/stream-record.ts';
-import type { LoggedStore } from './saved-times.ts';
+import type { LoggedStore } from './logged-store.ts';
 
 /** How long before their deletion the windows are renewed, unless that is more than half of the retention. */
 const MARGIN_MS = 12 * 3_600_000;

@@ -13,7 +13,7 @@ import { checkStoredKeys } from './key-checks.ts';
 import type { StageBuffer } from './stage-buffer.ts';
 import { NO_HEADERS, type RecordContext, type StreamRecord, TIMER_CONTEXT } from './stream-record.ts';
 import type { DropReason, OutgoingRecord, RecordFailure, TaskEvent, TaskPorts, TaskSettings } from './task-ports.ts';
-import type { UnconfirmedWrites } from './unconfirmed-writes.ts';
+import { toUnconfirmedError, type UnconfirmedWrites } from './unconfirmed-writes.ts';
 import { WriteLimits } from './write-limits.ts';
 
 /** A buffer of updates that must be flushed before a commit. */
@@ -183,22 +183,24 @@ export class TaskContext {
    * skipping would lose them all. If the error is retriable, the runtime recreates the task.
    */
   waitFor(loading: PromiseLike<unknown>, topic: string): void {
-    this.loads++;
-    const finish = (): void => {
-      this.loads--;
-      this.wake();
-    };
-    loading.then(finish, (cause) => {
+    this.#pauseFor(loading, (cause) => {
       const retriable = (cause as { retriable?: unknown } | undefined)?.retriable === true;
       const message = `cannot prepare the serdes of ${topic}: ${messageOf(cause)}`;
-      this.fatal ??= { error: new StreamsError('SERDE_NOT_READY', message, { cause, retriable }) };
-      finish();
+      return new StreamsError('SERDE_NOT_READY', message, { cause, retriable });
     });
   }
 
-  /** See `UnconfirmedWrites.check`. */
-  checkUnconfirmed(): void {
-    this.#description.unconfirmed.check(this);
+  /** Call this on the last stage before the task yields to the event loop; see `UnconfirmedWrites`. */
+  awaitConfirmations(): void {
+    for (const pending of this.#description.unconfirmed.findPending()) this.#pauseFor(pending, toUnconfirmedError);
+  }
+
+  /** Call this on the last stage when the task goes on. */
+  sendConfirmed(): void {
+    for (const record of this.#description.unconfirmed.takeHeld()) {
+      const rejection = this.ports.send(record);
+      if (rejection !== undefined) this.failFatally(toUnconfirmedError(rejection));
+    }
   }
 
   wake(): void {
@@ -248,7 +250,7 @@ export class TaskContext {
   offer(record: OutgoingRecord): Error | undefined {
     this.isDirty = true;
     try {
-      if (this.next === undefined && this.#description.unconfirmed.hold(this, record)) return undefined;
+      if (this.next === undefined && this.#description.unconfirmed.hold(record)) return undefined;
       return this.ports.send(record);
     } catch (error) {
       return this.failFatally(error);
@@ -322,6 +324,18 @@ export class TaskContext {
   failFatally(error: unknown): never {
     this.fatal ??= { error };
     throw this.fatal.error;
+  }
+
+  #pauseFor(loading: PromiseLike<unknown>, toError: (cause: unknown) => StreamsError): void {
+    this.loads++;
+    const finish = (): void => {
+      this.loads--;
+      this.wake();
+    };
+    loading.then(finish, (cause) => {
+      this.fatal ??= { error: toError(cause) };
+      finish();
+    });
   }
 
   #changelogWriter({ changelog: topic, changelogConfigs }: StorePlan): ChangelogWriter | undefined {

@@ -1,5 +1,4 @@
 /** The records, events and callbacks that pass between a task and the runtime that hosts it. */
-import type { NamedTime } from '../formats/commit-metadata.ts';
 import type { ByteStore } from '../state/byte-store.ts';
 import type { WriteLimits } from './write-limits.ts';
 
@@ -130,7 +129,7 @@ export interface TaskPorts {
    */
   send(record: OutgoingRecord): Error | undefined;
   /** The times that the changelogs have; see `SavedTimes`. */
-  readonly savedTimes?: readonly NamedTime[] | undefined;
+  readonly savedTimes?: Iterable<readonly [name: string, timeMs: number]> | undefined;
   /** Default: no limits. */
   readonly limits?: WriteLimits | undefined;
   /** Runs `work`, which processes one record, inside a tracing span that continues the record's trace. */

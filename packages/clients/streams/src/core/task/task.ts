@@ -218,7 +218,7 @@ export class Task {
       }
 
       this.#throwIfFailed();
-      last.context.checkUnconfirmed();
+      last.context.awaitConfirmations();
       if (this.#isLoading) return undefined;
       this.#commitWork = undefined;
       last.context.isDirty = false;
@@ -258,10 +258,11 @@ export class Task {
     }
 
     try {
+      this.#last.context.sendConfirmed();
       for (const calls of this.#calls) calls.checkDeadlines();
       return work();
     } finally {
-      this.#last.context.checkUnconfirmed();
+      this.#last.context.awaitConfirmations();
       for (const { context } of this.#stages) context.isWorking = false;
       for (const time of this.#times) time.watchIdling(nowMs, this.#inputs.isKnown);
     }

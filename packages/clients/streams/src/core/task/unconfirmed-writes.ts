@@ -8,54 +8,38 @@
  */
 import type { Serde } from '@skarab/client';
 import { messageOf, StreamsError } from '../streams-error.ts';
-import type { TaskContext } from './task-context.ts';
 import type { OutgoingRecord } from './task-ports.ts';
+
+const NONE: readonly never[] = [];
+
+/** Returns the error that makes the runtime repeat the task's work. */
+export function toUnconfirmedError(cause: unknown): StreamsError {
+  const message = `cannot write with a new schema: ${messageOf(cause)}`;
+  return new StreamsError('SERDE_NOT_READY', message, { cause, retriable: true });
+}
 
 export class UnconfirmedWrites {
   readonly #serdes = new Set<Serde<unknown>>();
-  #held: OutgoingRecord[] | undefined;
+  readonly #held: OutgoingRecord[] = [];
 
   /** Call this for each serde with which the task writes. */
   watch(serde: Serde<unknown>): void {
     if (serde.confirmWrites !== undefined) this.#serdes.add(serde);
   }
 
-  /** Returns true if it keeps the record, to send it later. */
-  hold(task: TaskContext, record: OutgoingRecord): boolean {
-    if (this.#serdes.size === 0) return false;
-    this.check(task);
-    this.#held?.push(record);
-    return this.#held !== undefined;
+  findPending(): readonly PromiseLike<unknown>[] {
+    return this.#serdes.size === 0 ? NONE : [...this.#serdes].flatMap((serde) => serde.confirmWrites!() ?? []);
   }
 
-  /**
-   * Stops the task if a confirmation is pending. Call this before the task yields to the event loop, because a value
-   * may also have gone into a store. `task` is the context of the last stage.
-   */
-  check(task: TaskContext): void {
-    if (this.#serdes.size === 0 || this.#held !== undefined) return;
-    const pending = this.#findPending();
-    if (pending.length === 0) return;
-    const held: OutgoingRecord[] = [];
-    this.#held = held;
-
-    const release = async (): Promise<void> => {
-      // The rest of the current record may still start other confirmations.
-      await undefined;
-      await Promise.all([...pending, ...this.#findPending()]);
-      this.#held = undefined;
-      for (const record of task.isClosed ? [] : held) {
-        const rejection = task.ports.send(record);
-        if (rejection !== undefined) throw rejection;
-      }
-    };
-    const toRetriable = (cause: unknown): never => {
-      throw new StreamsError('SERDE_NOT_READY', messageOf(cause), { cause, retriable: true });
-    };
-    task.waitFor(release().catch(toRetriable), 'its results');
+  /** Returns true if it keeps the record, to be sent later. */
+  hold(record: OutgoingRecord): boolean {
+    if (this.#held.length === 0 && this.findPending().length === 0) return false;
+    this.#held.push(record);
+    return true;
   }
 
-  #findPending(): Promise<void>[] {
-    return [...this.#serdes].flatMap((serde) => serde.confirmWrites!() ?? []);
+  /** Call this only after all confirmations that were pending for these records. */
+  takeHeld(): readonly OutgoingRecord[] {
+    return this.#held.length === 0 ? NONE : this.#held.splice(0);
   }
 }
