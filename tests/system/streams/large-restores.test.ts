@@ -19,7 +19,9 @@ async function withChangelog(t: TestContext, partitions: number, keys: number) {
   const kafka = new Kafka({ bootstrapServers });
   await using admin = kafka.admin();
   await using producer = kafka.producer({ batchSize: 4096 });
-  await admin.createTopics(['in', 'app-values-changelog'].map((name) => ({ name, partitions })));
+  await admin.createTopics(
+    ['in', 'app-values-changelog'].map((name) => ({ name, partitions, configs: { 'cleanup.policy': 'compact' } })),
+  );
   for (let key = 0; key < keys; key++)
     if (!producer.write({ topic: 'app-values-changelog', key: String(key), value: valueAt(key) }))
       await producer.drained();

@@ -112,9 +112,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
     this.#options = options;
     this.#format = format;
     this.#hasIndexes = hasIndexes;
-    if (isGeneric)
-      this.confirmWrites = () =>
-        this.#unconfirmed.size === 0 ? undefined : Promise.all(this.#unconfirmed).then(() => {});
+    if (isGeneric) this.confirmWrites = () => this.#confirmWrites();
   }
 
   serialize(
@@ -180,6 +178,14 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
       },
     );
     return write(writer, value, context);
+  }
+
+  #confirmWrites(): Promise<void> | undefined {
+    if (this.#unconfirmed.size === 0) return undefined;
+    const confirmed = Promise.all(this.#unconfirmed).then(() => undefined);
+    // A caller may only want to know whether anything is pending.
+    confirmed.catch(() => undefined);
+    return confirmed;
   }
 
   async #registerRead({ registered, parsed }: ReadSchema, context: SerdeContext): Promise<TopicWriter<In>> {

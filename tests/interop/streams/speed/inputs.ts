@@ -88,7 +88,8 @@ export async function load(
   topics: readonly string[],
   records: Iterable<InputRecord>,
 ): Promise<void> {
-  await admin.createTopics(topics.map((name) => ({ name, partitions: PARTITIONS })));
+  const configsOf = (name: string) => ({ 'cleanup.policy': name.endsWith('-changelog') ? 'compact' : 'delete' });
+  await admin.createTopics(topics.map((name) => ({ name, partitions: PARTITIONS, configs: configsOf(name) })));
   await using producer = kafka.producer();
   for (const record of records) if (!producer.write(record)) await producer.drained();
   await producer.flush();
