@@ -101,3 +101,11 @@ testOnBoth('has its own metrics, and those that the application registers', asyn
   assert.deepEqual(ofShop(), []);
   assert.ok(admin.metrics().length > 0);
 });
+
+test('describeAllTopics returns what describeTopics returns for every topic', async () => {
+  await using own = await startBroker({ topics: [{ topic: 'b', partitions: 2 }, 'a'] });
+  await using admin = new Kafka({ bootstrapServers: own.bootstrapServers }).admin();
+  const ids = (await admin.listTopics({ includeInternal: true })).map(({ topicId }) => ({ topicId }));
+  assert.equal(ids.length, 2);
+  assert.deepEqual(await admin.describeAllTopics(), await admin.describeTopics(ids));
+});

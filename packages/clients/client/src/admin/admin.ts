@@ -158,6 +158,16 @@ export class Admin implements AsyncDisposable {
     return this.#each('cannot describe topic', topics, options, 'describeTopics');
   }
 
+  /**
+   * Describes all topics that the principal may describe, including internal ones, sorted by name. It takes one
+   * request, so it is cheaper than `listTopics` followed by `describeTopics`.
+   *
+   * @throws AdminError if the broker reports an error for a topic.
+   */
+  async describeAllTopics(options: CallLimits = {}): Promise<TopicDescription[]> {
+    return resultsOf('cannot describe topic', await this.#one('cannot list topics', options, 'describeAllTopics'));
+  }
+
   /** Adds partitions to topics. Afterwards, a record key may map to a different partition than before. */
   async createPartitions(topics: OneOrMany<NewPartitions>, options: ChangeOptions & CallLimits = {}): Promise<void> {
     checkFields('createPartitions', options, topics);

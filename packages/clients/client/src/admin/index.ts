@@ -41,7 +41,14 @@ export {
 } from './share-groups.ts';
 export { describeStreamsGroups } from './streams-groups.ts';
 export { describeTopicPages } from './topic-pages.ts';
-export { createPartitions, createTopics, deleteTopics, describeTopics, listTopics } from './topics.ts';
+export {
+  createPartitions,
+  createTopics,
+  deleteTopics,
+  describeAllTopics,
+  describeTopics,
+  listTopics,
+} from './topics.ts';
 export {
   abortTransaction,
   describeProducers,

@@ -224,6 +224,13 @@ export async function listTopics(
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
+/** Describes all topics that the principal may describe, with one request. The outcomes are sorted by name. */
+export async function describeAllTopics(access: AdminCluster): Promise<Outcomes<TopicDescription>> {
+  const { topics } = await access.call(metadataApi, newMetadataRequest({ topics: null }));
+  topics.sort((a, b) => (a.name! < b.name! ? -1 : 1));
+  return new Map(topics.map((topic) => [topic.name!, errorIn(topic) ?? topicDescription(topic)]));
+}
+
 /** Describes topics that are given by name or ID. The partitions of each topic are sorted by number. */
 export async function describeTopics(
   access: AdminCluster,
