@@ -8,13 +8,13 @@ import { setTimeout } from 'node:timers/promises';
 import { chromium } from 'playwright-core';
 import { root } from '../pack/workspaces.ts';
 
-/** The charts are sampled only while the page is open. */
+/** The charts begin with the first visit. */
 const SAMPLING_MS = 45_000;
 
 async function photograph(url: string): Promise<void> {
   await using browser = await chromium.launch({ executablePath: '/usr/bin/chromium', timeout: 0 });
   const page = await browser.newPage({
-    viewport: { width: 1280, height: 608 },
+    viewport: { width: 1280, height: 800 },
     deviceScaleFactor: 1.25,
     colorScheme: 'light',
   });

@@ -44,13 +44,18 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.follow('Topics');
     await user.row('payments').waitFor();
     await user.inspect('topics');
-    await user.change('Create topic', { Name: 'drafts', Partitions: '2', Configurations: 'retention.ms=3600000' });
+    await user.change('Create topic', {
+      Name: 'drafts',
+      Partitions: '2',
+      Configurations: 'retention.ms=3600000\nretention.bytes=1048576',
+    });
 
     await user.page.keyboard.press('/');
     await user.page.keyboard.type('dra');
     await user.page.waitForURL(/search=dra$/);
     await user.follow('drafts');
     await user.sees('This topic has no records to show.');
+    await user.sees('1 h or 1 MiB per partition');
     await user.follow('Partitions');
     await user.change('Add partitions', { 'Total partitions': '3' });
     await user.row('Partition 2').waitFor();
@@ -187,6 +192,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.follow('Topics', 'payments');
     await user.row('late').waitFor();
     await user.press('Produce');
+    await user.dialog.getByText('Production cluster shop').waitFor();
     await user.dialog.locator('[name=valueFormat] [value=schema]:checked').waitFor({ state: 'attached' });
     await user.enter({
       Value: `{"id":${LONGEST},"currency":"CHF"}`,
@@ -369,10 +375,22 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     );
     await user.follow('Overview');
     await user.sees('The cluster does not respond');
-    await user.sees(
-      'The brokers, quorum, partitions, disks, groups, transactions, and connectors could not be checked.',
-    );
+    await user.sees('1 problem needs attention');
+    await user.sees('transactions, connectors, registry and visibility could not be checked');
     await user.page.unroute('**/health/*');
+  },
+
+  async 'the first page is no longer healthy when its checks hang'(user, { readOnlyUrl }) {
+    const other = await user.page.context().browser()!.newPage();
+    await other.clock.install();
+    let isHanging = false;
+    await other.route('**/health/*', (route) => isHanging || route.fulfill({ json: { scope: '', problems: [] } }));
+    await other.goto(readOnlyUrl, { timeout: 0 });
+    await other.getByText('The cluster is healthy').waitFor({ timeout: 0 });
+    isHanging = true;
+    await other.clock.fastForward(60_000);
+    await other.getByText('9 of 9 checks could not be completed').waitFor();
+    await other.close();
   },
 
   async 'another cluster says which service it lacks'(user) {
@@ -389,7 +407,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.press('Log out');
     await user.page.goto(`${url}/#/shop`);
     await logIn(user, 'bob', 'b');
-    await user.sees(/\d of 7 checks could not be made/);
+    await user.sees(/\d of 9 checks could not be completed/);
     await user.sees('Not allowed');
     await user.inspect('forbidden');
     await user.follow('Topics', 'orders');

@@ -102,7 +102,7 @@ export async function openShop(bootstrapServers: string) {
     await ConsoleServer.start({
       ...options,
       settings: { isReadOnly: false, login: 'KAFKA' },
-      cluster: { ...cluster, userMechanism: 'PLAIN' },
+      cluster: { ...cluster, isProduction: true, userMechanism: 'PLAIN' },
       furtherClusters: [{ name: 'staging', kafka, userMechanism: 'PLAIN' }],
     }),
   );

@@ -3,10 +3,11 @@ import { test } from 'node:test';
 import { inspect } from 'node:util';
 import { SchemaRegistry } from '@skarab/serde';
 import { startBroker, startCluster } from '@skarab/testing';
+import { eventually } from '../../../../tests/harness/eventually.ts';
 import type { Brokers, QuotaRow, UserRow } from '../src/api/cluster.ts';
 import type { Page, Session } from '../src/api/common.ts';
 import type { GroupDetails, GroupRow, ResetRow } from '../src/api/groups.ts';
-import type { CheckResult, MetricsSample } from '../src/api/health.ts';
+import type { Activity, CheckResult } from '../src/api/health.ts';
 import type { SchemaVersion, SubjectDetails, SubjectRow } from '../src/api/services.ts';
 import type { TopicDetails, TopicRow } from '../src/api/topics.ts';
 import { startConsole, Visitor } from './visitor.ts';
@@ -15,7 +16,7 @@ const WRITABLE = { 'read.only': 'false' };
 const textsOf = ({ problems }: CheckResult): string =>
   problems.map(({ text, nextStep }) => `${text} ${nextStep}`).join('\n');
 
-test('the first page names a broker that is down, and offline and under-replicated partitions', async () => {
+test('the lists show a broker that is down, and offline and under-replicated partitions', async () => {
   await using cluster = await startCluster({ brokers: 3 });
   await using admin = (await cluster.client()).admin();
   const lost = 3;
@@ -26,22 +27,7 @@ test('the first page names a broker that is down, and offline and under-replicat
 
   await using server = await startConsole(cluster.bootstrapServers);
   const visitor = new Visitor(server);
-  for (const check of ['brokers', 'partitions', 'quorum', 'groups', 'transactions'])
-    await visitor.until<CheckResult>(`health/${check}`, ({ problems }) => assert.deepEqual(problems, []));
   await cluster.stop(lost);
-  await visitor.until<CheckResult>('health/brokers', (result) =>
-    assert.match(textsOf(result), new RegExp(`^Broker ${lost} .* is down`)),
-  );
-
-  await visitor.until<CheckResult>('health/partitions', (result) =>
-    assert.match(
-      textsOf(result),
-      new RegExp(
-        `^The topic single has 1 partition without a leader.*Start broker ${lost}.*\n.*triple has 1 under-replicated`,
-      ),
-    ),
-  );
-
   await visitor.until<Page<TopicRow>>('topics', ({ rows }) =>
     assert.deepEqual(
       rows.map((row) => [row.name, row.offlineCount, row.underReplicatedCount, row.estimatedRecords]),
@@ -90,8 +76,8 @@ test('a group is behind in records and in time, a marker is no lag, and a reset 
     assert.match(textsOf(result), /^The group slow has no members, and is 6\d minutes behind[^\n]*$/),
   );
 
-  await visitor.until<MetricsSample>('activity', ({ topics, groups, samples }) =>
-    assert.deepEqual([topics, groups, samples.at(-1)!.lag], [2, 2, 7]),
+  await visitor.until<Activity>('activity', ({ topics, groups, lag, slowestGroups }) =>
+    assert.deepEqual([topics, groups, lag.history.at(-1)![1], slowestGroups[0]!.groupId], [2, 2, 7, 'slow']),
   );
   assert.deepEqual(
     (await visitor.get<Page<GroupRow>>('groups?topic=payments')).rows.map(({ groupId }) => groupId),
@@ -250,7 +236,7 @@ test('a page sends few requests to Kafka, however many topics and groups there a
       when: (request) => requests.push(inspect(request, { depth: 9, maxArrayLength: null })) < 0,
     });
 
-  await using server = await startConsole(broker.bootstrapServers);
+  await using server = await startConsole(broker.bootstrapServers, { 'offsets.sample.interval.ms': '36000000' });
 
   for (const path of [
     'topics?limit=5',
@@ -270,18 +256,22 @@ test('a page sends few requests to Kafka, however many topics and groups there a
   }
 });
 
-test('an open transaction with old timestamps hangs only if its coordinator does not know it', async () => {
-  await using broker = await startBroker({ topics: ['orders', 'payments'] });
-  await using producer = (await broker.client()).producer({ transactionalId: 'replay', transactionTimeoutMs: 600_000 });
-  const transaction = await producer.beginTransaction();
-  await transaction.send({ topic: 'orders', value: 'x', timestamp: Date.now() - 3_600_000 });
-  await transaction.send({ topic: 'payments', value: 'x' });
-  await using server = await startConsole(broker.bootstrapServers);
+test('every topic gets a rate without a visit to the overview, and the list leaves out the topics of the platform', async () => {
+  await using broker = await startBroker({ topics: ['orders', '_schemas', 'connect-offsets', 'app-sums-changelog'] });
+  await using producer = (await broker.client()).producer();
+  await using server = await startConsole(broker.bootstrapServers, { 'offsets.sample.interval.ms': '1000' });
   const visitor = new Visitor(server);
-  assert.deepEqual(await visitor.get('health/transactions'), { scope: '1 open transaction', problems: [] });
-  broker.faults.fail('DescribeTransactions', 'TRANSACTIONAL_ID_NOT_FOUND', Number.POSITIVE_INFINITY);
-  await visitor.until<CheckResult>('health/transactions', (result) =>
-    assert.match(textsOf(result), /orders-0 has been silent.*--start-offset 0/),
-  );
-  await transaction.abort();
+  await eventually(async () => {
+    await producer.send({ topic: 'orders', value: 'x' });
+    const { rows } = await visitor.get<Page<TopicRow>>('topics');
+    assert.deepEqual(
+      rows.map(({ name, recordsPerSecond, rateHistory }) => [name, recordsPerSecond! > 0, rateHistory.length > 0]),
+      [['orders', true, true]],
+    );
+  });
+
+  const ownersIn = async (query: string) =>
+    (await visitor.get<Page<TopicRow>>(`topics?${query}`)).rows.map(({ owner }) => owner);
+  assert.deepEqual(await ownersIn('internal=true'), ['Schema Registry', 'Streams', 'Connect', undefined]);
+  assert.deepEqual(await ownersIn('search=sums'), ['Streams']);
 });

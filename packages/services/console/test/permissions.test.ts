@@ -15,7 +15,7 @@ import { startBroker, type TestBroker } from '@skarab/testing';
 import { exportJWK, generateKeyPair, SignJWT, UnsecuredJWT } from 'jose';
 import type { AclRow } from '../src/api/cluster.ts';
 import type { Logout, Page, Session } from '../src/api/common.ts';
-import type { MetricsSample } from '../src/api/health.ts';
+import type { Activity, CheckResult } from '../src/api/health.ts';
 import type { TopicRow } from '../src/api/topics.ts';
 import { ConsoleServer, consoleLogic } from '../src/server/console-server.ts';
 import { startConsole, Visitor } from './visitor.ts';
@@ -39,7 +39,7 @@ let broker: TestBroker;
 let address: string;
 
 before(async () => {
-  const users = ['root', 'alice'].map((name) => `user_${name}="${name}-secret"`).join(' ');
+  const users = ['root', 'alice', 'carol'].map((name) => `user_${name}="${name}-secret"`).join(' ');
 
   broker = await startBroker({
     topics: ['orders', 'salaries', 'visible'],
@@ -163,6 +163,32 @@ test('the ACLs of the user decide what is shown and done, also in Connect, the r
   await root.until<Page<AclRow>>('acls', ({ total }) => assert.equal(total, 2));
 });
 
+test('the overview is not healthy for a user whose ACLs hide a topic, or the offsets of a group in it', async () => {
+  await using admin = (await broker.client()).admin();
+  const acl = {
+    resourceType: 'CLUSTER',
+    resourceName: 'kafka-cluster',
+    principal: 'User:carol',
+    operation: 'DESCRIBE',
+  } as const;
+  await admin.createAcls([acl, { ...acl, resourceType: 'GROUP', resourceName: '*' }]);
+  await admin.alterGroupOffsets('payroll', { topic: 'salaries', partition: 0, offset: 0 });
+  await using server = await startConsole(address, PASSWORDS);
+  const [carol, root] = [await loggedIn(server, 'carol'), await loggedIn(server, 'root')];
+
+  for (const [check, text] of [
+    ['visibility', /^unknown Your ACLs hide 4 topics/],
+    ['groups', /^unknown .* group payroll: it has no offsets in the topics that you may see/],
+  ] as const) {
+    await root.until<CheckResult>(`health/${check}`, ({ problems }) => assert.deepEqual(problems, []));
+    await carol.until<CheckResult>(`health/${check}`, ({ problems: [one] }) =>
+      assert.match(`${one?.severity} ${one?.text}`, text),
+    );
+  }
+  await admin.deleteAcls({ principal: acl.principal });
+  await carol.until<CheckResult>('health/groups', ({ problems }) => assert.match(problems[0]!.text, /may be missing/));
+});
+
 test('a logout ends the session and its live view, and guessing passwords is throttled', async () => {
   await using server = await startConsole(address, PASSWORDS);
   const alice = await loggedIn(server, 'alice');
@@ -251,6 +277,7 @@ test('settings that would expose the cluster, or give users the permissions of t
     [{ 'clusters.b.bootstrap.servers': 'b:1', 'clusters.b.readOnly': 'true' }, /no effect/],
     [{ 'clusters.b.bootstrap.servers': 'b:1', 'clusters.b.login.method': 'OIDC' }, /no effect/],
     [{ 'oidc.allowed.groups': 'admins' }, /needs login.method=OIDC/],
+    [{ 'oidc.write.groups': 'admins' }, /needs login.method=OIDC/],
     [{ 'oidc.required.role': 'admin' }, /no effect/],
   ] as const)
     await assert.rejects(startConsole(address, properties), message);
@@ -302,7 +329,7 @@ test('a session ends with its password, also in a cluster that never sees it', a
  */
 async function startIssuer(t: TestContext) {
   const { publicKey, privateKey } = await generateKeyPair('RS256');
-  const state = { url: '', challenge: '', isBlocked: false };
+  const state = { url: '', challenge: '', isBlocked: false, groups: ['staff'] };
 
   const server = createServer(async (request, response) => {
     const send = (body: object, status = 200) =>
@@ -332,7 +359,9 @@ async function startIssuer(t: TestContext) {
         .digest('base64url') === state.challenge;
     if (form.has('refresh_token') ? state.isBlocked : !hasProof) return send({ error: 'invalid_grant' }, 400);
 
-    const claims = new SignJWT({ sub: 'alice', iss: issuer, aud: 'console' }).setIssuedAt().setExpirationTime('1h');
+    const claims = new SignJWT({ sub: 'alice', iss: issuer, aud: 'console', groups: state.groups })
+      .setIssuedAt()
+      .setExpirationTime('1h');
     return send({
       token_type: 'Bearer',
       access_token: new UnsecuredJWT({ sub: 'alice', jti: randomUUID() })
@@ -407,11 +436,64 @@ test('with OAUTHBEARER, the broker gets the newest token of the user, the charts
 
   await visitor.search('orders');
   assert.match(await visitor.outcome('GET', 'topics/visible/records'), /^403/);
-  const firstSample = async () => (await visitor.get<MetricsSample>('activity')).samples[0];
+  const firstSample = async () => (await visitor.get<Activity>('activity')).lag.history[0];
   assert.deepEqual(await firstSample(), await firstSample());
 
   const { cookie } = visitor;
   const { location } = await visitor.call<Logout>('DELETE', '/api/session');
   assert.ok(location!.startsWith(`${issuer.url}/logout?id_token_hint=ey`), location!);
   assert.match(await Object.assign(visitor, { cookie }).outcome('GET', 'topics'), /^401/);
+});
+
+test('OIDC groups decide who logs in and who writes, also later, and the audit log names the client behind a proxy', async (t) => {
+  const issuer = await startIssuer(t);
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'audit-'));
+  const file = join(directory.path, 'audit.jsonl');
+  await using server = await startConsole(broker.bootstrapServers, {
+    'read.only': 'false',
+    'login.method': 'OIDC',
+    'user.mechanism': 'NONE',
+    'oidc.issuer.url': issuer.url,
+    'oidc.client.id': 'console',
+    'oidc.allowed.groups': 'staff',
+    'oidc.write.groups': 'ops',
+    'public.url': 'https://example.com',
+    'trusted.proxies': '127.0.0.1',
+    'audit.log.file': file,
+  });
+  const visitor = Object.assign(new Visitor(server), { headers: { 'x-forwarded-for': '203.0.113.7' } });
+  const logIn = async (...groups: string[]): Promise<string> => {
+    const query = new URL((await visitor.send('GET', '/login')).headers.get('location')!).searchParams;
+    Object.assign(issuer, { groups, challenge: query.get('code_challenge') });
+    return visitor.outcome('GET', `/login/callback?code=c&state=${query.get('state')}`);
+  };
+  const isReadOnly = async () => (await visitor.get<Session>('/api/session')).isReadOnly;
+
+  assert.match(await logIn('ops'), /^403/);
+  assert.match(await logIn('staff'), /^303/);
+  assert.equal(await isReadOnly(), true);
+  await topicsOf(visitor);
+  for (const [method, path] of allCalls().filter(([method]) => method !== 'GET'))
+    assert.match(await visitor.outcome(method, path), /^403.*oidc\.write\.groups/, `${method} ${path}`);
+
+  issuer.groups = ['staff', 'ops'];
+  assert.equal(await isReadOnly(), false);
+  await visitor.call('POST', 'topics', { name: 'draft' });
+  issuer.groups = ['staff'];
+  assert.match(await visitor.outcome('DELETE', 'topics/draft'), /^403/);
+  issuer.groups = [];
+  assert.match(await visitor.outcome('GET', 'topics'), /^401/);
+
+  const entries = readFileSync(file, 'utf8')
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  assert.deepEqual(
+    [0, 1, -2, -1]
+      .map((index) => entries.at(index))
+      .map(({ address, action, outcome }) => `${address} ${action} ${outcome}`),
+    ['Logs in failed', 'Logs in succeeded', 'Creates a topic succeeded', 'Deletes a topic failed'].map(
+      (line) => `203.0.113.7 ${line}`,
+    ),
+  );
 });

@@ -24,6 +24,8 @@ export class Visitor {
   readonly #url: string;
   readonly #cluster: string;
   cookie = '';
+  /** Further headers of every request. */
+  headers: Readonly<Record<string, string>> = {};
 
   constructor({ url }: Pick<Service, 'url'>, cluster = 'kafka') {
     this.#url = url;
@@ -34,7 +36,12 @@ export class Visitor {
   async send(method: string, path: string, body?: unknown, signal?: AbortSignal): Promise<Response> {
     const response = await fetch(this.#url + (path.startsWith('/') ? path : `/api/clusters/${this.#cluster}/${path}`), {
       method,
-      headers: { 'x-skarab-confirmed': 'true', 'content-type': 'application/json', cookie: this.cookie },
+      headers: {
+        'x-skarab-confirmed': 'true',
+        'content-type': 'application/json',
+        cookie: this.cookie,
+        ...this.headers,
+      },
       body: method === 'GET' ? null : JSON.stringify(body ?? {}),
       redirect: 'manual',
       signal: signal ?? null,

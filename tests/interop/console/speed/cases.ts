@@ -37,7 +37,10 @@ async function timeToShow(page: Page, url: string, ...texts: readonly string[]):
   await page.goto('about:blank');
   const startMs = performance.now();
   await page.goto(url, { waitUntil: 'commit' });
-  await page.waitForFunction(`${JSON.stringify(texts)}.every((text) => document.body?.textContent.includes(text))`);
+  // A text that begins with ! must be absent.
+  await page.waitForFunction(
+    `${JSON.stringify(texts)}.every((text) => document.body?.textContent.includes(text.replace('!', '')) === (text[0] !== '!'))`,
+  );
   return performance.now() - startMs;
 }
 
@@ -81,11 +84,10 @@ const pages: ConsoleCase = {
 
     await producer.close();
     await using server = await startConsole(broker);
-    const total = count.toLocaleString('en');
 
     const views = {
-      'first page, with its verdict on the partitions': ['', ' partitions of '],
-      'first page, with all checks': ['', ' partitions of ', `${total} groups`, 'open transactions', '1 disk'],
+      'first page, with its verdict on the partitions': ['', ' partitions'],
+      'first page, with all checks': ['', ' partitions', 'Slowest groups', 'None open', '1 disk', '!Checking'],
       topics: ['/topics', 'name-0'],
       'one topic with its records': ['/topics/name-7', 'a record'],
       groups: ['/groups', 'name-0'],

@@ -83,7 +83,7 @@ function QuorumTable({ quorum }: { readonly quorum: Quorum | undefined }) {
         { title: 'Node', cell: ({ id }) => `Node ${id}` },
         {
           title: 'Role',
-          cell: ({ role }) => <Badge tone={role === 'leader' ? 'good' : 'neutral'}>{words(role)}</Badge>,
+          cell: ({ role }) => <Badge>{words(role)}</Badge>,
         },
         { title: 'Lag', kind: 'number', cell: ({ lag }) => count(lag) },
         {

@@ -39,7 +39,7 @@ const LoadCharts = ({ brokers }: Pick<RebalanceProposal, 'brokers'>) => (
               <span>Broker {id}</span>
               <span class="quiet">{before === after ? format(after) : `${format(before)} → ${format(after)}`}</span>
               <Bar part={before} whole={whole} tone="neutral" />
-              <Bar part={after} whole={whole} tone="good" />
+              <Bar part={after} whole={whole} />
             </div>
           ))}
         </section>

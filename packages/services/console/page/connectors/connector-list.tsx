@@ -1,22 +1,20 @@
 import type { ConnectorRow } from '../../src/api/services.ts';
-import { counted, words } from '../shared/format.ts';
+import { stateOf, troubleOf } from '../../src/core/health/connector-rules.ts';
+import { words } from '../shared/format.ts';
 import { Badge, Heading, State } from '../shared/layout.tsx';
 import { RemoteList } from '../shared/list.tsx';
 import { linkTo } from '../shared/route.ts';
 import { useClusterPermission } from '../shared/session.ts';
 import { ConnectorForm } from './connector-form.tsx';
 
-const tasksIn = (wanted: string, { tasks }: ConnectorRow): number =>
-  tasks.filter(({ state }) => state === wanted).length;
+const runningTasks = ({ tasks }: ConnectorRow): number => tasks.filter((task) => stateOf(task) === 'RUNNING').length;
 
-/**
- * Shows the connector's state, or the number of failed tasks if there are any. The state alone would mislead, because
- * Kafka Connect reports RUNNING even if all tasks have failed.
- */
+/** Connect's state alone would mislead, because it is RUNNING even if all tasks have failed or are waiting. */
 export function ConnectorState({ connector }: { readonly connector: ConnectorRow }) {
-  const failed = tasksIn('FAILED', connector);
-  if (failed === 0 || connector.state !== 'RUNNING') return <State state={connector.state} />;
-  return <Badge tone="critical">{counted(failed, 'failed task')}</Badge>;
+  const trouble = troubleOf(connector);
+  if (trouble === undefined) return <State state={connector.state} />;
+  const { severity, label } = trouble;
+  return <Badge tone={severity === 'critical' || severity === 'warning' ? severity : 'neutral'}>{words(label)}</Badge>;
 }
 
 export const ConnectorList = () => (
@@ -33,7 +31,7 @@ export const ConnectorList = () => (
         { title: 'Name', cell: ({ name }) => <a href={linkTo(['connectors', name])}>{name}</a> },
         { title: 'State', cell: (row) => <ConnectorState connector={row} /> },
         { title: 'Type', cell: ({ type }) => words(type) },
-        { title: 'Tasks', cell: (row) => `${tasksIn('RUNNING', row)} of ${row.tasks.length} running` },
+        { title: 'Tasks', cell: (row) => `${runningTasks(row)} of ${row.tasks.length} running` },
         { title: 'Worker', kind: 'code', cell: ({ workerId }) => workerId },
       ]}
     />

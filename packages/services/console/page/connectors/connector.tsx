@@ -1,4 +1,5 @@
-import type { ConnectorDetails } from '../../src/api/services.ts';
+import type { ConnectorDetails, TaskRow } from '../../src/api/services.ts';
+import { reasonIn, stateOf } from '../../src/core/health/connector-rules.ts';
 import { ActionButton } from '../shared/action-button.tsx';
 import { request, urlOf } from '../shared/api.ts';
 import { words } from '../shared/format.ts';
@@ -66,17 +67,14 @@ function Actions({ connector }: Props) {
   );
 }
 
-/**
- * Returns the last "Caused by" line of a stack trace, which is usually the most informative, or else its first line.
- */
-const reasonIn = (trace: string): string => trace.match(/(?<=^Caused by: ).*/gm)?.at(-1) ?? trace.split('\n', 1)[0]!;
-
-const Trace = ({ of, trace }: { readonly of: string; readonly trace: string | undefined }) =>
+const Trace = ({ of, status: { state, trace } }: { readonly of: string; readonly status: Omit<TaskRow, 'id'> }) =>
   trace ? (
-    <div class="alert">
-      <Icon name="critical" />
+    <div class={`alert ${state === 'FAILED' ? '' : 'warning'}`}>
+      <Icon name={state === 'FAILED' ? 'critical' : 'warning'} />
       <div>
-        <strong>{of} has failed.</strong>
+        <strong>
+          {of} {state === 'FAILED' ? 'has failed' : 'is waiting, and retries by itself'}.
+        </strong>
         <p>{reasonIn(trace)}</p>
         <details>
           <summary>Trace</summary>
@@ -86,7 +84,7 @@ const Trace = ({ of, trace }: { readonly of: string; readonly trace: string | un
     </div>
   ) : null;
 
-const Details = ({ connector, connector: { type, workerId, trace, tasks, config } }: Props) => (
+const Details = ({ connector, connector: { type, workerId, tasks, config } }: Props) => (
   <>
     <Facts
       facts={{
@@ -96,9 +94,9 @@ const Details = ({ connector, connector: { type, workerId, trace, tasks, config 
         Worker: workerId,
       }}
     />
-    <Trace of="The connector" trace={trace} />
-    {tasks.map(({ id, trace }) => (
-      <Trace key={id} of={`Task ${id}`} trace={trace} />
+    <Trace of="The connector" status={connector} />
+    {tasks.map((task) => (
+      <Trace key={task.id} of={`Task ${task.id}`} status={task} />
     ))}
     <h2>Tasks</h2>
     {tasks.length === 0 ? (
@@ -110,7 +108,7 @@ const Details = ({ connector, connector: { type, workerId, trace, tasks, config 
         keyOf={({ id }) => id}
         columns={[
           { title: 'Task', cell: ({ id }) => `Task ${id}` },
-          { title: 'State', cell: ({ state }) => <State state={state} /> },
+          { title: 'State', cell: (task) => <State state={stateOf(task)} /> },
           { title: 'Worker', kind: 'code', cell: ({ workerId }) => workerId },
         ]}
       />

@@ -1,14 +1,11 @@
 import type { GroupRow } from '../../src/api/groups.ts';
-import { count, duration, words } from '../shared/format.ts';
+import { count, rate, words } from '../shared/format.ts';
 import { Heading, State } from '../shared/layout.tsx';
 import { RemoteList } from '../shared/list.tsx';
 import { linkTo } from '../shared/route.ts';
+import { Lag, ProgressBadge, timeBehind } from './progress.tsx';
 
 const SHOWN_TOPICS = 3;
-
-/** Shows the time lag: the age of the oldest record that the group has not consumed. */
-export const timeBehind = ({ lag, lagMs }: Pick<GroupRow, 'lag' | 'lagMs'>) =>
-  lag === 0 ? <span class="quiet">Up to date</span> : duration(lagMs);
 
 const topicsOf = ({ topics }: GroupRow): string =>
   (topics.slice(0, SHOWN_TOPICS).join(', ') || '–') +
@@ -24,12 +21,14 @@ export const GroupTable = ({ topic }: { readonly topic?: string }) => (
     keyOf={({ groupId }) => groupId}
     columns={[
       { title: 'Group', cell: ({ groupId }) => <a href={linkTo(['groups', groupId])}>{groupId}</a> },
+      { title: 'Progress', cell: (group) => <ProgressBadge group={group} /> },
+      { title: 'Lag', kind: 'number', cell: (group) => <Lag group={group} /> },
+      { title: 'Time behind', kind: 'number', cell: timeBehind },
+      { title: 'Records/s', kind: 'number', cell: ({ recordsPerSecond }) => rate(recordsPerSecond) },
+      { title: 'Members', kind: 'number', cell: ({ memberCount }) => count(memberCount) },
       { title: 'State', cell: ({ state }) => <State state={state} /> },
       { title: 'Kind', cell: ({ kind }) => words(kind) },
       { title: 'Topics', cell: topicsOf },
-      { title: 'Members', kind: 'number', cell: ({ memberCount }) => count(memberCount) },
-      { title: 'Lag', kind: 'number', cell: ({ lag }) => count(lag) },
-      { title: 'Time behind', kind: 'number', cell: timeBehind },
     ]}
   />
 );

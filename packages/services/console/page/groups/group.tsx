@@ -1,13 +1,14 @@
 import type { GroupDetails, GroupOffset } from '../../src/api/groups.ts';
 import { ActionButton } from '../shared/action-button.tsx';
 import { request, urlOf } from '../shared/api.ts';
-import { count, counted, plain, words } from '../shared/format.ts';
-import { Bar, Facts, Heading, State, Tabs } from '../shared/layout.tsx';
+import { Chart } from '../shared/chart.tsx';
+import { count, counted, duration, plain, words } from '../shared/format.ts';
+import { Badge, Bar, Facts, Heading, State, Tabs } from '../shared/layout.tsx';
 import { LocalList } from '../shared/list.tsx';
 import { useLoaded } from '../shared/loaded.ts';
 import { linkTo, navigate } from '../shared/route.ts';
 import { WhenLoaded } from '../shared/states.tsx';
-import { timeBehind } from './group-list.tsx';
+import { ProgressBadge, timeBehind } from './progress.tsx';
 import { Reset } from './reset.tsx';
 
 interface Props {
@@ -64,10 +65,14 @@ function Offsets({ group: { offsets, members } }: Props) {
           cell: ({ topic, partition, offset, lag }) =>
             lag ? (
               <a
-                href={linkTo(['topics', topic], { from: 'offset', at: offset, partition })}
+                href={linkTo(['topics', topic], {
+                  from: offset === undefined ? 'oldest' : 'offset',
+                  at: offset,
+                  partition,
+                })}
                 title="Show the records that are not read yet"
               >
-                {offset}
+                {offset ?? 'No commit'}
               </a>
             ) : (
               plain(offset)
@@ -77,10 +82,10 @@ function Offsets({ group: { offsets, members } }: Props) {
         {
           title: 'Lag',
           kind: 'number',
-          cell: ({ lag }) => (
+          cell: ({ lag, isLate, stuckMs }) => (
             <>
-              {count(lag)}
-              <Bar part={lag ?? 0} whole={largest} />
+              {stuckMs !== undefined && <Badge tone="critical">Stuck for {duration(stuckMs)}</Badge>} {count(lag)}
+              <Bar part={lag ?? 0} whole={largest} tone={stuckMs ? 'critical' : isLate ? 'warning' : 'neutral'} />
             </>
           ),
         },
@@ -122,14 +127,26 @@ export function Group({ name }: { readonly name: string }) {
           <>
             <Facts
               facts={{
-                State: <State state={group.state} />,
-                Lag: count(group.lag),
+                Progress: <ProgressBadge group={group} />,
                 'Time behind': timeBehind(group),
+                State: <State state={group.state} />,
                 Members: count(group.memberCount),
                 Kind: words(group.kind),
                 Coordinator: group.coordinator === undefined ? undefined : `Broker ${group.coordinator}`,
               }}
             />
+            {group.unknownReason && <p class="warning-text">The lag is not fully known: {group.unknownReason}</p>}
+            {group.progress !== undefined && (
+              <div class="columns">
+                <Chart title="Lag" unit="records behind" series={group.lagHistory} now={group.lag ?? null} />
+                <Chart
+                  title="Consumption"
+                  unit="records a second"
+                  series={group.rateHistory}
+                  now={group.recordsPerSecond ?? null}
+                />
+              </div>
+            )}
             <Tabs
               base={['groups', name]}
               tabs={{ Offsets: <Offsets group={group} />, Members: <Members group={group} /> }}

@@ -1,16 +1,54 @@
-import type { MetricsSample } from '../../src/api/health.ts';
+import type { Activity, Total } from '../../src/api/health.ts';
+import { Lag, ProgressBadge } from '../groups/progress.tsx';
 import { urlOf } from '../shared/api.ts';
+import { Chart } from '../shared/chart.tsx';
 import { counted } from '../shared/format.ts';
 import { Heading } from '../shared/layout.tsx';
 import { useLoaded } from '../shared/loaded.ts';
 import { linkTo } from '../shared/route.ts';
 import { Empty, WhenLoaded } from '../shared/states.tsx';
-import { Chart } from './chart.tsx';
+import { Table } from '../shared/table.tsx';
+import { Rate } from '../topics/throughput.tsx';
 import { Health } from './health.tsx';
 
+const without = ({ unknownCount }: Total, noun: string): string =>
+  unknownCount === 0 ? '' : `, without ${counted(unknownCount, noun)} that could not be measured`;
+
+const Flow = ({ activity: { throughput, lag, busiestTopics, slowestGroups } }: { readonly activity: Activity }) => (
+  <div class="columns flow">
+    <div class="stack">
+      <Chart title="Throughput" unit={`records a second${without(throughput, 'topic')}`} series={throughput.history} />
+      <Table
+        noun="busiest topics"
+        rows={busiestTopics}
+        keyOf={({ name }) => name}
+        columns={[
+          { title: 'Busiest topics', cell: ({ name }) => <a href={linkTo(['topics', name])}>{name}</a> },
+          { title: 'Records/s', kind: 'number', cell: (topic) => <Rate topic={topic} /> },
+        ]}
+      />
+    </div>
+    <div class="stack">
+      <Chart title="Lag of all groups" unit={`records behind${without(lag, 'group')}`} series={lag.history} />
+      {slowestGroups.length > 0 && (
+        <Table
+          noun="slowest groups"
+          rows={slowestGroups}
+          keyOf={({ groupId }) => groupId}
+          columns={[
+            { title: 'Slowest groups', cell: ({ groupId }) => <a href={linkTo(['groups', groupId])}>{groupId}</a> },
+            { title: 'Progress', cell: (group) => <ProgressBadge group={group} /> },
+            { title: 'Lag', kind: 'number', cell: (group) => <Lag group={group} /> },
+          ]}
+        />
+      )}
+    </div>
+  </div>
+);
+
 export function Overview() {
-  const metrics = useLoaded<MetricsSample>(urlOf(['activity']), 2000);
-  const { data } = metrics;
+  const loaded = useLoaded<Activity>(urlOf(['activity']));
+  const { data } = loaded;
 
   return (
     <>
@@ -18,30 +56,20 @@ export function Overview() {
         {data && (
           <span class="totals">
             <a href={linkTo(['topics'])}>{counted(data.topics, 'topic')}</a>
-            <span>{counted(data.partitions, 'partition')}</span>
             <a href={linkTo(['groups'])}>{counted(data.groups, 'group')}</a>
           </span>
         )}
       </Heading>
       <Health />
-      <WhenLoaded loaded={metrics}>
-        {({ topics, samples }) =>
-          topics === 0 ? (
+      <WhenLoaded loaded={loaded}>
+        {(activity) =>
+          activity.topics === 0 ? (
             <Empty title="There are no topics yet.">
               Create a <a href={linkTo(['topics'])}>topic</a>, or run <code>skarab dev --all --demo</code> to see a
               small shop at work.
             </Empty>
           ) : (
-            <div class="columns">
-              <Chart
-                title="Throughput"
-                unit="records a second"
-                colour="#14a38b"
-                samples={samples}
-                metric="recordsPerSecond"
-              />
-              <Chart title="Lag of all groups" unit="records behind" colour="#7c83f0" samples={samples} metric="lag" />
-            </div>
+            <Flow activity={activity} />
           )
         }
       </WhenLoaded>

@@ -5,6 +5,7 @@
 import type { ComponentChildren } from 'preact';
 import { useContext, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { events, type RequestError, toRequestError } from './api.ts';
+import { ClusterName } from './cluster-name.tsx';
 import { type Values, valuesOf } from './fields.tsx';
 import { currentRoute } from './route.ts';
 import { SessionContext } from './session.ts';
@@ -39,7 +40,7 @@ export function ActionButton(props: ActionButtonProps) {
   const [isOpen, setOpen] = useState(false);
   const { isReadOnly, clusters } = useContext(SessionContext);
   const cluster = clusters.find(({ name }) => name === currentRoute().cluster);
-  const isOffered = !(cluster?.isReadOnly ?? isReadOnly) && props.isAllowed !== false;
+  const isOffered = !isReadOnly && !cluster?.isReadOnly && props.isAllowed !== false;
   return (
     <>
       {isOffered && (
@@ -89,6 +90,7 @@ function Dialog({ onClose, ...props }: ActionButtonProps & { onClose(): void }) 
       onClose={onClose}
     >
       <form onSubmit={onSubmit}>
+        <ClusterName />
         <h2 id={id}>{title}</h2>
         <p id={`${id}-effect`}>{blockedReason ?? effect}</p>
         {children && blockedReason === undefined && <div class="stack fields">{children}</div>}

@@ -32,7 +32,8 @@ export const urlOf = (path: readonly (string | number)[], query: Query = {}): st
  */
 export function toRequestError(error: unknown): RequestError {
   if (error instanceof RequestError) return error;
-  return new RequestError(error instanceof TypeError ? UNREACHABLE : { message: (error as Error).message });
+  const isLost = error instanceof TypeError || (error as Error).name === 'TimeoutError';
+  return new RequestError(isLost ? UNREACHABLE : { message: (error as Error).message });
 }
 
 async function send(method: string, url: string, body: unknown, signal: AbortSignal | null): Promise<Response> {

@@ -23,6 +23,10 @@ const rounded = (value: number): number => Number(value.toFixed(value < 10 ? 1 :
 export const plain = known(String);
 export const count = known((value) => WHOLE.format(value));
 export const short = known((value) => SHORT.format(value));
+/** A small rate keeps a decimal, so that a topic with little traffic does not look idle. */
+export const rate = known((value) =>
+  value > 0 && value < 0.1 ? '< 0.1' : value < 10 ? String(rounded(value)) : count(value),
+);
 export const estimate = known((value) => (value === 0 ? '0' : `≈ ${count(value)}`));
 
 export const size = known((bytes) => {

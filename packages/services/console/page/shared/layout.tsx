@@ -74,7 +74,7 @@ export const Facts = ({ facts }: { readonly facts: Record<string, ComponentChild
   </dl>
 );
 
-type Tone = 'good' | 'warning' | 'critical' | 'neutral';
+export type Tone = 'good' | 'warning' | 'critical' | 'neutral';
 
 export const Badge = ({
   tone = 'neutral',
@@ -85,9 +85,10 @@ export const Badge = ({
 }) => <span class={`badge ${tone}`}>{children}</span>;
 
 const TONES: readonly (readonly [RegExp, Tone])[] = [
-  [/^(stable|running)$/i, 'good'],
+  [/^running$/i, 'good'],
   [/^(failed|dead)$/i, 'critical'],
-  [/^(empty|paused|stopped)$/i, 'neutral'],
+  // A stable group may well be stuck, so only its progress can be green.
+  [/^(stable|empty|paused|stopped)$/i, 'neutral'],
 ];
 
 /** A coloured badge for the state of a group, a connector or a task. */

@@ -4,11 +4,16 @@ import { events, type RequestError, request, toRequestError } from './api.ts';
 export interface Loaded<Data> {
   /** The latest response. It is kept while a new URL loads, and when a refresh fails with any status but 404. */
   readonly data?: Data | undefined;
+  /** When `data` arrived, unless a later request has failed. */
+  readonly loadedMs?: number | undefined;
   readonly failure?: RequestError | undefined;
   /** Whether `data` is still the response for a previous URL. */
   readonly isStale: boolean;
   retry(): void;
 }
+
+/** A request that hangs must end as a failure, or its old data would stay on screen as if it were current. */
+const TIMEOUT_MS = 60_000;
 
 export const ONCE = Number.POSITIVE_INFINITY;
 
@@ -20,7 +25,12 @@ export function useLoaded<Data>(
   url: string | undefined,
   pauseMs: number | ((data: Data) => number) = 5000,
 ): Loaded<Data> {
-  const [state, setState] = useState<{ url?: string; data?: Data | undefined; failure?: RequestError }>({});
+  const [state, setState] = useState<{
+    url?: string;
+    data?: Data | undefined;
+    loadedMs?: number;
+    failure?: RequestError;
+  }>({});
   const [round, setRound] = useState(0);
   const retry = (): void => setRound((last) => last + 1);
 
@@ -38,9 +48,14 @@ export function useLoaded<Data>(
     const load = async (): Promise<void> => {
       let delayMs = typeof pauseMs === 'number' ? pauseMs : 10_000;
       try {
-        const data = await request<Data>('GET', url, undefined, signal);
+        const data = await request<Data>(
+          'GET',
+          url,
+          undefined,
+          AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]),
+        );
         if (signal.aborted) return;
-        setState({ url, data });
+        setState({ url, data, loadedMs: Date.now() });
         if (typeof pauseMs === 'function') delayMs = pauseMs(data);
       } catch (error) {
         if (signal.aborted) return;
@@ -63,5 +78,5 @@ export function useLoaded<Data>(
   }, [url, round]);
 
   const isStale = state.url !== url;
-  return { data: state.data, failure: isStale ? undefined : state.failure, isStale, retry };
+  return { data: state.data, loadedMs: state.loadedMs, failure: isStale ? undefined : state.failure, isStale, retry };
 }

@@ -52,6 +52,7 @@ export function WhenLoaded<Data>({ loaded: { data, failure, retry }, children }:
   return (
     <>
       {failure && <Alert failure={{ message: failure.message, advice }} retry={retry} />}
+      {failure && data !== undefined && <span class="stale" hidden />}
       {data === undefined ? !failure && <Loading text="Loading…">{SLOW}</Loading> : children(data)}
     </>
   );

@@ -1,6 +1,7 @@
 import { useContext } from 'preact/hooks';
 import type { Logout } from '../../src/api/common.ts';
 import { request, toRequestError } from '../shared/api.ts';
+import { ClusterName } from '../shared/cluster-name.tsx';
 import { Icon } from '../shared/icon.tsx';
 import { Badge } from '../shared/layout.tsx';
 import { currentRoute, linkTo, navigate } from '../shared/route.ts';
@@ -11,8 +12,9 @@ import { SECTIONS } from './sections.tsx';
 import { ThemeSwitch } from './theme.tsx';
 
 export function Sidebar({ section, onLogout }: { readonly section: string; onLogout(): void }) {
-  const { clusters, user, login, isReadOnly } = useContext(SessionContext);
+  const { clusters, user, login, isReadOnly, isViewer } = useContext(SessionContext);
   const { cluster } = currentRoute();
+  const shown = clusters.find(({ name }) => name === cluster);
   const logOut = () =>
     request<Logout>('DELETE', 'api/session').then(
       ({ location: next }) => (next === undefined ? onLogout() : location.assign(next)),
@@ -20,14 +22,13 @@ export function Sidebar({ section, onLogout }: { readonly section: string; onLog
     );
 
   return (
-    <header class="sidebar">
+    <header class={`sidebar ${shown?.isProduction ? 'production' : ''}`}>
       <button type="button" class="skip" onClick={() => document.querySelector('main')!.focus()}>
         Skip to the content
       </button>
       <Brand />
-      {clusters.length === 1 && clusters[0]!.name === cluster ? (
-        <small class="cluster">Cluster {cluster}</small>
-      ) : (
+      {shown && <ClusterName />}
+      {(clusters.length > 1 || !shown) && (
         <select
           class="cluster"
           aria-label="Cluster"
@@ -54,7 +55,8 @@ export function Sidebar({ section, onLogout }: { readonly section: string; onLog
           <p class="read-only">
             <Badge>Read-only</Badge>{' '}
             <small>
-              To make changes, start the console with <code>read.only=false</code>.
+              To make changes, {isViewer ? 'you need one of the groups in' : 'start the console with'}{' '}
+              <code>{isViewer ? 'oidc.write.groups' : 'read.only=false'}</code>.
             </small>
           </p>
         )}

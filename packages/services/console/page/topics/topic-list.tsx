@@ -6,9 +6,12 @@ import { count, estimate, size } from '../shared/format.ts';
 import { Badge, Heading } from '../shared/layout.tsx';
 import { RemoteList, Switch } from '../shared/list.tsx';
 import { currentRoute, linkTo } from '../shared/route.ts';
+import { Rate } from './throughput.tsx';
 
-export function TopicHealth({ topic: { offlineCount, underReplicatedCount } }: { readonly topic: TopicRow }) {
+export function TopicHealth({ topic }: { readonly topic: TopicRow }) {
+  const { offlineCount, underMinIsrCount, underReplicatedCount } = topic;
   if (offlineCount > 0) return <Badge tone="critical">{count(offlineCount)} offline</Badge>;
+  if (underMinIsrCount) return <Badge tone="critical">{count(underMinIsrCount)} under min ISR</Badge>;
   if (underReplicatedCount > 0) return <Badge tone="warning">{count(underReplicatedCount)} under-replicated</Badge>;
   return <Badge tone="good">In sync</Badge>;
 }
@@ -61,9 +64,9 @@ export const TopicList = () => (
       columns={[
         {
           title: 'Name',
-          cell: ({ name, isInternal }) => (
+          cell: ({ name, owner }) => (
             <>
-              <a href={linkTo(['topics', name])}>{name}</a> {isInternal && <Badge>Internal</Badge>}
+              <a href={linkTo(['topics', name])}>{name}</a> {owner && <Badge>{owner}</Badge>}
             </>
           ),
         },
@@ -71,6 +74,7 @@ export const TopicList = () => (
         { title: 'Cleanup', cell: ({ cleanupPolicy }) => cleanupPolicy ?? '–' },
         { title: 'Partitions', kind: 'number', cell: ({ partitionCount }) => count(partitionCount) },
         { title: 'Replicas', kind: 'number', cell: ({ replicationFactor }) => replicationFactor },
+        { title: 'Records/s', kind: 'number', cell: (topic) => <Rate topic={topic} /> },
         { title: 'Records', kind: 'number', cell: ({ estimatedRecords }) => estimate(estimatedRecords) },
         { title: 'Size', kind: 'number', cell: (topic) => size(topic.size) },
       ]}

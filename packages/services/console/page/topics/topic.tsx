@@ -4,6 +4,7 @@ import { Produce } from '../records/produce.tsx';
 import { Records } from '../records/records.tsx';
 import { ActionButton } from '../shared/action-button.tsx';
 import { request, urlOf } from '../shared/api.ts';
+import { Chart } from '../shared/chart.tsx';
 import { Field, type Values } from '../shared/fields.tsx';
 import { count, counted, duration, estimate, size } from '../shared/format.ts';
 import { Facts, Heading, Tabs } from '../shared/layout.tsx';
@@ -11,13 +12,16 @@ import { useLoaded } from '../shared/loaded.ts';
 import { linkTo, navigate } from '../shared/route.ts';
 import { WhenLoaded } from '../shared/states.tsx';
 import { Partitions } from './partitions.tsx';
+import { Rate } from './throughput.tsx';
 import { TopicConfigs } from './topic-configs.tsx';
 import { TopicHealth } from './topic-list.tsx';
 
 function retentionOf({ configs, cleanupPolicy }: TopicDetails): string | undefined {
-  const value = configs?.find(({ name }) => name === 'retention.ms')?.value;
-  if (!value || !cleanupPolicy?.includes('delete')) return undefined;
-  return value === '-1' ? 'Forever' : duration(Number(value));
+  if (configs === undefined || !cleanupPolicy?.includes('delete')) return undefined;
+  const limitOf = (wanted: string): number => Number(configs.find(({ name }) => name === wanted)?.value ?? -1);
+  const [ms, bytes] = [limitOf('retention.ms'), limitOf('retention.bytes')];
+  const limits = [ms >= 0 && duration(ms), bytes >= 0 && `${size(bytes)} per partition`];
+  return limits.filter(Boolean).join(' or ') || 'Forever';
 }
 
 function DeleteTopic({ topic: { name, isInternal, operations, partitionCount } }: { readonly topic: TopicDetails }) {
@@ -62,6 +66,7 @@ export function Topic({ name }: { readonly name: string }) {
             <Facts
               facts={{
                 State: <TopicHealth topic={topic} />,
+                'Records/s': <Rate topic={topic} />,
                 Records: estimate(topic.estimatedRecords),
                 Size: size(topic.size),
                 Partitions: count(topic.partitionCount),
@@ -75,7 +80,17 @@ export function Topic({ name }: { readonly name: string }) {
               base={['topics', name]}
               tabs={{
                 Records: <Records topic={topic} />,
-                Partitions: <Partitions topic={topic} />,
+                Partitions: (
+                  <>
+                    <Chart
+                      title="Throughput"
+                      unit="records a second"
+                      series={topic.rateHistory}
+                      now={topic.recordsPerSecond ?? null}
+                    />
+                    <Partitions topic={topic} />
+                  </>
+                ),
                 Groups: <GroupTable topic={name} />,
                 Configuration: <TopicConfigs topic={topic} />,
               }}

@@ -32,6 +32,8 @@ export interface Session {
   readonly login: 'none' | 'kafka' | 'oidc';
   readonly user: string | undefined;
   readonly isReadOnly: boolean;
+  /** Set if the console allows changes, but not to this user, who is in none of `oidc.write.groups`. */
+  readonly isViewer?: true | undefined;
   /** The clusters that the console offers. The list is empty until the user has logged in. */
   readonly clusters: readonly ClusterSummary[];
 }
@@ -47,6 +49,7 @@ export interface Logout {
 
 export interface ClusterSummary {
   readonly name: string;
+  readonly isProduction: boolean;
   readonly isReadOnly: boolean;
   readonly hasRegistry: boolean;
   readonly hasConnect: boolean;
@@ -61,3 +64,6 @@ export interface Config {
   readonly source: string;
   readonly isDefault: boolean;
 }
+
+/** The values of up to 15 minutes, oldest first. A value is null if it could not be measured. */
+export type Series = readonly (readonly [timeMs: number, value: number | null])[];

@@ -1,24 +1,67 @@
+import type { Series } from './common.ts';
+
 export type GroupKind = 'classic' | 'consumer' | 'share' | 'streams';
+
+/**
+ * How a group is doing. It is `keeping-up` if no unread record is older than `lag.warning.ms`. Otherwise it is:
+ *
+ * - `stuck` if it runs, but has not moved in a partition for that long;
+ * - `stopped` if it has no members and commits nothing;
+ * - `catching-up` or `falling-behind` if its lag shrinks or grows, and else `behind`.
+ */
+export type Progress =
+  | 'up-to-date'
+  | 'keeping-up'
+  | 'catching-up'
+  | 'behind'
+  | 'falling-behind'
+  | 'stuck'
+  | 'stopped'
+  | 'unknown';
+
+export interface TimeLag {
+  /** The age of the oldest record that the group has not read. */
+  readonly lagMs: number | undefined;
+  /** Set if `lagMs` is only a bound. */
+  readonly lagBound?: 'at-least' | 'at-most' | undefined;
+}
+
+export interface GroupStatus extends TimeLag {
+  /** Undefined for a group that has neither offsets nor partitions. */
+  readonly progress: Progress | undefined;
+  /**
+   * The group's total lag, in offsets. It is 0 if only transaction markers remain unread, and undefined if the lag of
+   * any partition is unknown.
+   */
+  readonly lag: number | undefined;
+  readonly lagHistory: Series;
+  /** How fast the committed offsets have moved in the last minute. */
+  readonly recordsPerSecond: number | undefined;
+  /** The time until the lag is 0, if the group is catching up. */
+  readonly catchUpMs: number | undefined;
+  /** For how long the console has seen the group stuck. */
+  readonly stuckMs: number | undefined;
+  /** Why the group may be further behind than it seems. */
+  readonly unknownReason: string | undefined;
+}
 
 /**
  * A row of `GET C/groups`, which returns a `Page`. With `topic=NAME`, it lists only the groups that have offsets in
  * that topic.
  */
-export interface GroupRow {
+export interface GroupRow extends GroupStatus {
   readonly groupId: string;
   readonly kind: GroupKind;
   readonly state: string;
   readonly memberCount: number | undefined;
   readonly topics: readonly string[];
-  /** The group's total lag, in offsets. It is 0 if only transaction markers remain unread. */
-  readonly lag: number | undefined;
-  /** The age of the oldest record that the group has not read. */
-  readonly lagMs: number | undefined;
 }
 
 /** The response of `GET C/groups/GROUP`. `DELETE` on that path deletes a group without members. */
 export interface GroupDetails extends GroupRow {
   readonly coordinator: number | undefined;
+  /** The history of `recordsPerSecond`. */
+  readonly rateHistory: Series;
   readonly members: readonly GroupMember[];
   readonly offsets: readonly GroupOffset[];
   /** The user's authorized operations on the group. Resetting offsets needs READ. */
@@ -33,14 +76,17 @@ export interface GroupMember {
   readonly assignment: readonly string[];
 }
 
-export interface GroupOffset {
+export interface GroupOffset extends TimeLag {
   readonly topic: string;
   readonly partition: number;
   /** The committed offset; undefined if the partition is assigned but has no commit yet. */
   readonly offset: number | undefined;
   readonly endOffset: number | undefined;
+  /** Without a commit, it counts from the start of the log. */
   readonly lag: number | undefined;
-  readonly lagMs: number | undefined;
+  /** Whether the first unread record is older than `lag.warning.ms`. */
+  readonly isLate: boolean;
+  readonly stuckMs: number | undefined;
   readonly memberId: string | undefined;
 }
 

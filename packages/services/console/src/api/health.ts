@@ -1,12 +1,42 @@
-export type CheckName = 'brokers' | 'partitions' | 'quorum' | 'groups' | 'transactions' | 'disks' | 'connectors';
+import type { Series } from './common.ts';
+import type { GroupStatus } from './groups.ts';
+import type { Throughput } from './topics.ts';
+
+export type CheckName =
+  | 'brokers'
+  | 'quorum'
+  | 'partitions'
+  | 'disks'
+  | 'groups'
+  | 'transactions'
+  | 'connectors'
+  | 'registry'
+  | 'visibility';
+
+/** `unknown` means that the console could not find out whether something is healthy. */
+export type Severity = 'critical' | 'warning' | 'unknown' | 'notice';
 
 export interface Problem {
-  readonly severity: 'critical' | 'warning' | 'notice';
-  /** What is wrong, in one sentence. */
+  readonly severity: Severity;
+  /** What is wrong. A colon separates the summary from a quoted error or a list of names. */
   readonly text: string;
+  /** Backticks enclose a command. */
   readonly nextStep: string;
   /** The view that shows the details. */
-  readonly link?: { readonly to: 'topic' | 'group' | 'connector' | 'brokers'; readonly name?: string } | undefined;
+  readonly link?: Link | undefined;
+  /** The IDs by which other problems name this one as their cause, such as `broker:3`. */
+  readonly ids?: readonly string[] | undefined;
+  /** The IDs of the problems that would explain this one. Any check may report them, or none. */
+  readonly causes?: readonly string[] | undefined;
+  /** If this problem sums up many of one kind, their number and the worst 100 of them. */
+  readonly parts?: { readonly total: number; readonly rows: readonly Problem[] } | undefined;
+}
+
+export interface Link {
+  readonly to: 'topic' | 'group' | 'connector' | 'brokers';
+  readonly name?: string;
+  /** The record to start at, in a topic. */
+  readonly at?: { readonly partition: number; readonly offset: number };
 }
 
 /**
@@ -14,28 +44,27 @@ export interface Problem {
  * the others.
  */
 export interface CheckResult {
-  /** What was checked, such as "120 partitions of 14 topics". */
+  /** What was checked, such as "120 partitions". */
   readonly scope: string;
-  /** The problems, worst first. If there are too many, a final entry says how many were left out. */
+  /** The problems, worst first. The list is empty only if everything in the scope is known to be healthy. */
   readonly problems: readonly Problem[];
 }
 
-/**
- * The response of `GET C/activity`, which the overview polls every few seconds. Each request takes a new sample unless
- * the last one is still fresh.
- */
-export interface MetricsSample {
+/** The response of `GET C/activity`. Each request samples the offsets, unless the last sample is still fresh. */
+export interface Activity {
+  /** The number of topics, without internal ones. */
   readonly topics: number;
-  readonly partitions: number;
   readonly groups: number;
-  /** The samples of the last ten minutes, oldest first. */
-  readonly samples: readonly Sample[];
+  /** The records per second in these topics. */
+  readonly throughput: Total;
+  /** The lag of all groups, in offsets. */
+  readonly lag: Total;
+  readonly busiestTopics: readonly (Throughput & { readonly name: string })[];
+  readonly slowestGroups: readonly (GroupStatus & { readonly groupId: string })[];
 }
 
-export interface Sample {
-  readonly timeMs: number;
-  /** The growth of the end offsets per second, over all non-internal topics. It is null in the first sample. */
-  readonly recordsPerSecond: number | null;
-  /** The total lag of all groups, in offsets. */
-  readonly lag: number;
+export interface Total {
+  readonly history: Series;
+  /** The number of topics or groups that the latest value leaves out, because they could not be measured. */
+  readonly unknownCount: number;
 }

@@ -1,16 +1,31 @@
-import type { Config } from './common.ts';
+import type { Config, Series } from './common.ts';
+
+export type TopicOwner = 'Kafka' | 'Connect' | 'Streams' | 'Schema Registry';
+
+export interface Throughput {
+  /** How fast the end offsets have grown in the last minute. It is undefined until the console has two samples. */
+  readonly recordsPerSecond: number | undefined;
+  readonly rateHistory: Series;
+  /** How that rate compares with the average of its history. */
+  readonly trend?: 'rising' | 'falling' | 'steady';
+}
 
 /**
- * A row of `GET C/topics`, which returns a `Page`; `internal=true` includes internal topics. `POST C/topics` takes a
- * `NewTopic`.
+ * A row of `GET C/topics`, which returns a `Page`; `internal=true` or a search includes the topics that have an
+ * `owner`. `POST C/topics` takes a `NewTopic`.
  */
-export interface TopicRow {
+export interface TopicRow extends Throughput {
   readonly name: string;
+  /** Whether Kafka marks the topic as its own. */
   readonly isInternal: boolean;
+  /** The component that keeps its state in this topic, judged by the topic's name. */
+  readonly owner: TopicOwner | undefined;
   readonly partitionCount: number;
   readonly replicationFactor: number;
   readonly offlineCount: number;
   readonly underReplicatedCount: number;
+  /** The number of partitions that reject writes with acks=all, because too few replicas are in sync. */
+  readonly underMinIsrCount: number | undefined;
   readonly cleanupPolicy: string | undefined;
   /**
    * The number of offsets in the topic. It only estimates the number of records, because compaction and transactions

@@ -2,22 +2,30 @@
  * A cluster as one Kafka principal sees it. Results are cached briefly, and are never shared with another principal.
  */
 import type { Clock } from '@skarab/base';
-import type { Admin, Kafka, OffsetSpec, Producer, TopicDescription, TopicPartition } from '@skarab/client';
+import type { Admin, Kafka, LogDir, OffsetSpec, Producer, TopicDescription, TopicPartition } from '@skarab/client';
 import { nameOf } from '@skarab/client/internal';
 import type { CallerClient } from '@skarab/service/callers';
-import { ConsoleError, partialResults, unlessKafkaError } from './console-error.ts';
+import { brokerCause } from '../core/health/findings.ts';
+import { OffsetHistory } from '../core/history/offset-history.ts';
+import { ifKnown, type Reading, Unknown } from '../core/reading.ts';
+import { ConsoleError, partialResults, readEach, unlessKafkaError } from './console-error.ts';
 
 /** How long a result stays cached, so that the requests of one page load can share it. */
 const CACHE_TTL_MS = 2000;
 
 export class ClusterView {
   readonly clock: Clock;
+  readonly history: OffsetHistory;
+  /** Aborted when the console stops. */
+  readonly closed: AbortSignal;
   readonly #client: CallerClient;
   readonly #cached = new Map<string, Promise<unknown>>();
 
-  constructor(client: CallerClient, clock: Clock) {
+  constructor(client: CallerClient, clock: Clock, lagWarningMs: number, closed: AbortSignal) {
     this.#client = client;
     this.clock = clock;
+    this.history = new OffsetHistory(lagWarningMs);
+    this.closed = closed;
   }
 
   get kafka(): Kafka {
@@ -25,6 +33,8 @@ export class ClusterView {
   }
 
   get admin(): Admin {
+    // A sample that is still running must not open the closed client again.
+    this.closed.throwIfAborted();
     return this.#client.admin();
   }
 
@@ -82,11 +92,18 @@ export class ClusterView {
     return (await this.description()).authorizedOperations?.includes(operation) === true;
   }
 
-  logDirs() {
+  /** Resolves with the log directories of each broker that is not fenced. */
+  logDirs(): Promise<ReadonlyMap<number, Reading<readonly LogDir[]>>> {
     return this.cached('log dirs', async () => {
       await this.requirePermission('DESCRIBE');
       const alive = (await this.description()).nodes.filter(({ isFenced }) => !isFenced);
-      return partialResults(this.admin.describeLogDirs(alive.map(({ nodeId }) => nodeId)));
+      const ids = alive.map(({ nodeId }) => nodeId);
+      const found = await readEach(this.admin.describeLogDirs(ids), ({ brokerId }) => String(brokerId));
+      const dirsOf = (id: number) => {
+        const one = found(String(id));
+        return one instanceof Unknown ? new Unknown(one.reason, one.code, [brokerCause(id)]) : one.logDirs;
+      };
+      return new Map(ids.map((id) => [id, dirsOf(id)]));
     });
   }
 
@@ -94,8 +111,8 @@ export class ClusterView {
   sizes(): Promise<ReadonlyMap<string, number>> {
     return this.cached('sizes', async () => {
       const sizes = new Map<string, number>();
-      for (const { logDirs } of (await unlessKafkaError(this.logDirs())) ?? [])
-        for (const replica of logDirs.flatMap(({ replicas }) => replicas))
+      for (const logDirs of (await unlessKafkaError(this.logDirs()))?.values() ?? [])
+        for (const replica of ifKnown(logDirs)?.flatMap(({ replicas }) => replicas) ?? [])
           sizes.set(nameOf(replica), Math.max(replica.size, sizes.get(nameOf(replica)) ?? 0));
       return sizes;
     });

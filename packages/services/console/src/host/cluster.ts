@@ -1,4 +1,5 @@
 /** One Kafka cluster of the console, with its schema registry, Kafka Connect and rebalancer. */
+import { setMaxListeners } from 'node:events';
 import { ConfigError } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 import type { OptionsOf, SettingsOf } from '@skarab/config/settings';
@@ -11,6 +12,7 @@ import { Masks } from '../core/masks.ts';
 import type { clusterSettings, consoleSettings } from '../server/console-settings.ts';
 import { ClusterView } from './cluster-view.ts';
 import { RestService, splitCredentials } from './rest-service.ts';
+import { Sampler } from './sampler.ts';
 
 export interface ClusterOptions extends Omit<OptionsOf<typeof clusterSettings>, 'bootstrapServers'> {
   readonly kafka: Kafka;
@@ -23,6 +25,11 @@ export interface ClusterOptions extends Omit<OptionsOf<typeof clusterSettings>, 
 type ConsoleSettings = SettingsOf<typeof consoleSettings>;
 type LoginMethod = ConsoleSettings['login'];
 
+/** How long offsets are sampled after the last request, with the console's own credentials. */
+const OWN_LINGER_MS = 3_600_000;
+/** The same with a user's credentials. It must end well before `CallerClients` closes the user's idle clients. */
+const USER_LINGER_MS = 60_000;
+
 export class Cluster {
   readonly name: string;
   readonly registry: { readonly client: SchemaRegistry; readonly codec: JsonCodec } | undefined;
@@ -33,13 +40,16 @@ export class Cluster {
   readonly masks: Masks;
   readonly #context: ServiceContext;
   readonly #callers: CallerClients;
-  readonly #views = new WeakMap<CallerClient, ClusterView>();
+  readonly #settings: ConsoleSettings;
+  readonly #views = new WeakMap<CallerClient, { readonly view: ClusterView; readonly sampler: Sampler }>();
+  readonly #closed = new AbortController();
 
   /**
    * @throws ConfigError if a masking rule is invalid.
    * @throws ConfigError if `user.mechanism` does not suit the login method.
    */
-  constructor(options: ClusterOptions, { login, isReadOnly, masks }: ConsoleSettings, context: ServiceContext) {
+  constructor(options: ClusterOptions, settings: ConsoleSettings, context: ServiceContext) {
+    const { login, isReadOnly, masks } = settings;
     const { name = 'kafka', kafka, registryUrl, connectUrl, rebalancerUrl } = options;
     const client =
       registryUrl === undefined
@@ -54,6 +64,9 @@ export class Cluster {
     this.connect = connectUrl === undefined ? undefined : new RestService('Kafka Connect', connectUrl);
     this.rebalancer = rebalancerUrl === undefined ? undefined : new RestService('The rebalancer', rebalancerUrl);
     this.#context = context;
+    this.#settings = settings;
+    // The sampler of each user waits for this signal.
+    setMaxListeners(0, this.#closed.signal);
     this.#callers = new CallerClients({
       ...context,
       ...resolveUserAuthentication(name, login, options.userMechanism),
@@ -65,6 +78,7 @@ export class Cluster {
     const { name, registry, connect, rebalancer } = this;
     return {
       name,
+      isProduction: this.options.isProduction ?? false,
       hasRegistry: !!registry,
       hasConnect: !!connect,
       hasRebalancer: !!rebalancer,
@@ -73,17 +87,30 @@ export class Cluster {
   }
 
   /**
-   * Returns the cluster as this caller sees it, through the caller's own Kafka clients.
+   * Returns the cluster as this caller sees it, through the caller's own Kafka clients, and keeps sampling its
+   * offsets.
    *
    * @throws HttpError 503 if too many users are logged in.
    */
   viewOf(caller: Caller): ClusterView {
     const client = this.#callers.of(this.options.userMechanism === 'NONE' ? ANONYMOUS_CALLER : caller);
-    if (!this.#views.has(client)) this.#views.set(client, new ClusterView(client, this.#context.clock));
-    return this.#views.get(client)!;
+    const { view, sampler } = this.#views.get(client) ?? this.#addView(client);
+    sampler.keepGoing();
+    return view;
+  }
+
+  #addView(client: CallerClient) {
+    const { clock, logger } = this.#context;
+    const { lagWarningMs, sampleIntervalMs: intervalMs } = this.#settings;
+    const view = new ClusterView(client, clock, lagWarningMs, this.#closed.signal);
+    const lingerMs = client === this.#callers.of(ANONYMOUS_CALLER) ? OWN_LINGER_MS : USER_LINGER_MS;
+    const entry = { view, sampler: new Sampler(view, { intervalMs, lingerMs, logger }) };
+    this.#views.set(client, entry);
+    return entry;
   }
 
   close(): Promise<void> {
+    this.#closed.abort();
     this.connect?.close();
     this.rebalancer?.close();
     return this.#callers.close();

@@ -4,6 +4,7 @@ import { AdminError } from '@skarab/client';
 import { HttpError, type HttpResponse, json } from '@skarab/http';
 import { RegistryError } from '@skarab/serde';
 import type { Failure } from '../api/common.ts';
+import { type Reading, type Readings, Unknown } from '../core/reading.ts';
 
 export class ConsoleError extends HttpError {
   readonly advice: string | undefined;
@@ -72,4 +73,35 @@ export function unlessKafkaError<Result>(call: Promise<Result>): Promise<Result 
     if (!(error instanceof KafkaError)) throw error;
     return undefined;
   });
+}
+
+const NO_RESULT = new Unknown('Kafka has returned no result');
+
+/** @throws `error` unless it comes from Kafka. Rejected credentials also fail the whole request. */
+function toUnknown(error: unknown): Unknown {
+  if (!(error instanceof KafkaError) || error.code === 'AUTHENTICATION') throw error;
+  return new Unknown(error.message, error.code);
+}
+
+/** Like `unlessKafkaError`, but keeps the reason. */
+export const read = <Value>(call: Promise<Value>): Promise<Reading<Value>> => call.catch(toUnknown);
+
+/** Like `partialResults`, but also returns why each of the other items has failed, by its name in the `AdminError`. */
+export async function readAll<Item>(call: Promise<Item[]>) {
+  try {
+    return { results: await call, failures: new Map<string, Unknown>() };
+  } catch (error) {
+    if (!(error instanceof AdminError) || error.code === 'AUTHENTICATION') throw error;
+    const failures = new Map(error.failures.entries().map(([name, failure]) => [name, toUnknown(failure)]));
+    return { results: error.results as Item[], failures };
+  }
+}
+
+/** Like `readAll`, but if the whole call fails, every item is unknown. `keyOf` returns an item's name. */
+export async function readEach<Item>(call: Promise<Item[]>, keyOf: (item: Item) => string): Promise<Readings<Item>> {
+  const all = await read(readAll(call));
+  if (all instanceof Unknown) return () => all;
+  const readings: Map<string, Reading<Item>> = all.failures;
+  for (const item of all.results) readings.set(keyOf(item), item);
+  return (name) => readings.get(name) ?? NO_RESULT;
 }

@@ -1,133 +1,140 @@
-/** Computes consumer group lag, both in offsets and in time. */
-import { getOrInsert } from '@skarab/base';
-import type { GroupListing, TopicPartition } from '@skarab/client';
+/** Measures the lag of groups, in offsets and in time. Whatever cannot be measured becomes the group's `gap`. */
+import { mapSliced } from '@skarab/base';
+import type { GroupListing, TopicDescription, TopicPartition } from '@skarab/client';
 import { nameOf } from '@skarab/client/internal';
-import type { GroupKind } from '../api/groups.ts';
-import { LogScanner } from '../records/log-scanner.ts';
+import { advanceGroup, finderOf, type GroupTrack, hasMembers, isRebalancing } from '../core/history/group-track.ts';
+import { advance, ageOf, type Position, type PositionTrack } from '../core/history/position-track.ts';
+import { ifKnown, type Reading, type Readings, Unknown } from '../core/reading.ts';
 import type { ClusterView } from './cluster-view.ts';
-import { partialResults, unlessKafkaError } from './console-error.ts';
+import { type Commit, type Description, isConsuming, readCommits, readDescriptions } from './groups.ts';
+import { readEnds, readOffsets, readTopics } from './readings.ts';
+import { lookUpHeads } from './record-ages.ts';
 
-export interface Position extends TopicPartition {
-  readonly offset: number;
-  readonly endOffset?: number | undefined;
-  lag: number | undefined;
-  lagMs?: number | undefined;
+export interface GroupFacts {
+  readonly listing: GroupListing;
+  readonly commits: Reading<readonly Commit[]>;
+  /** Null if the group was not described. */
+  readonly description: Reading<Description> | null;
 }
 
-const MAX_PROBES = 200;
-const PROBING_MS = 1500;
-const PROBE_OPTIONS = { isolationLevel: 'read_uncommitted', fetchMaxWaitMs: 1, maxPartitionFetchBytes: 4096 } as const;
+/** The topics of the groups, with end offsets that were read after the commits. */
+export interface Logs {
+  readonly topics: Readings<TopicDescription>;
+  readonly ends: Readings<number>;
+  readonly timeMs: number;
+}
 
-export const kindOf = ({ type = 'Classic' }: GroupListing): GroupKind => type.toLowerCase() as GroupKind;
+type Place = TopicPartition & Partial<Commit>;
 
-/**
- * Whether a group consumes topics. A classic group with another protocol type does not count, even if it commits
- * offsets. A schema registry's group is an example.
- */
-export const isConsuming = (group: GroupListing): boolean =>
-  kindOf(group) !== 'classic' || ['', 'consumer'].includes(group.protocolType);
-
-/**
- * Resolves with the committed offsets of each group that the user may see. `lag` is only filled in for share groups,
- * for which Kafka reports it.
- */
-export async function fetchCommittedOffsets(
+/** Reads the commits of all `listed` groups, and the members of the `described` ones. */
+export async function readGroups(
   view: ClusterView,
-  groups: readonly GroupListing[],
-): Promise<Map<string, Position[]>> {
-  const idsOf = (isShared: boolean) =>
-    groups
-      .filter((group) => isConsuming(group) && (kindOf(group) === 'share') === isShared)
-      .map(({ groupId }) => groupId);
+  listed: readonly GroupListing[],
+  described = listed.filter((group) => isConsuming(group) && hasMembers(group.state)),
+): Promise<GroupFacts[]> {
+  const [commits, descriptions] = await Promise.all([readCommits(view, listed), readDescriptions(view, described)]);
+  const wanted = new Set(described);
+  return listed.map((listing) => ({
+    listing,
+    commits: commits(listing),
+    description: wanted.has(listing) ? descriptions(listing.groupId) : null,
+  }));
+}
 
-  const [plain, shared] = await Promise.all([
-    partialResults(view.admin.listGroupOffsets(idsOf(false))),
-    partialResults(view.admin.listShareGroupOffsets(idsOf(true))),
-  ]);
-  const all = new Map<string, Position[]>();
-  for (const { groupId, offsets } of plain)
-    all.set(
-      groupId,
-      offsets.map(({ topic, partition, offset }) => ({ topic, partition, offset, lag: undefined })),
-    );
+const assignedTo = ({ description }: GroupFacts): TopicPartition[] =>
+  ifKnown(description)?.members.flatMap(({ partitions }) => partitions) ?? [];
 
-  for (const { groupId, offsets } of shared)
-    all.set(
-      groupId,
-      offsets.map(({ topic, partition, startOffset, lag }) => ({
-        topic,
-        partition,
-        offset: startOffset ?? -1,
-        lag: lag ?? undefined,
-      })),
-    );
+export const placesIn = (group: GroupFacts): readonly TopicPartition[] =>
+  group.description === null
+    ? (ifKnown(group.commits) ?? [])
+    : [...(ifKnown(group.commits) ?? []), ...assignedTo(group)];
 
-  return new Map([...all].map(([groupId, positions]) => [groupId, positions.filter(({ offset }) => offset >= 0)]));
+export const topicsOf = (group: GroupFacts): string[] => [...new Set(placesIn(group).map(({ topic }) => topic))];
+
+function abandonedBy(group: GroupFacts): string[] | undefined {
+  if (ifKnown(group.description)?.state !== 'Stable') return undefined;
+  const read = new Set(assignedTo(group).map(({ topic }) => topic));
+  return read.size === 0 ? undefined : topicsOf(group).filter((topic) => !read.has(topic));
+}
+
+export async function readLogs(view: ClusterView, groups: readonly GroupFacts[]): Promise<Logs> {
+  const names = [...new Set(groups.flatMap(topicsOf))];
+  const topics = await readTopics(view, names);
+  const ends = await readEnds(
+    view,
+    names.flatMap((name) => ifKnown(topics(name)) ?? []),
+  );
+  return { topics, ends, timeMs: view.clock.nowMs() };
+}
+
+/** Returns the partitions in which the group has a commit, and those that it should be reading without one. */
+function placesOf(group: GroupFacts, { topics }: Logs): readonly Place[] {
+  const { commits, listing } = group;
+  if (commits instanceof Unknown) return [];
+  if (!hasMembers(listing.state)) return commits;
+
+  // During a rebalance, partitions have no owner.
+  const unowned = (isRebalancing(listing.state) ? topicsOf(group) : []).flatMap(
+    (topic) => ifKnown(topics(topic))?.partitions.map(({ partition }) => ({ topic, partition })) ?? [],
+  );
+  return [...new Map([...unowned, ...assignedTo(group), ...commits].map((one) => [nameOf(one), one])).values()];
+}
+
+/** Returns null for a partition that does not exist. */
+function positionAt(place: Place, { topics, ends, timeMs }: Logs, starts: Readings<number>): Reading<Position> | null {
+  const { topic, partition, offset: committed, lag: reportedLag } = place;
+  const description = topics(topic);
+  if (description instanceof Unknown) return description.isDeleted ? null : description;
+  // A task of a streams group has no input from a topic that has fewer partitions than the other ones.
+  if (committed === undefined && partition >= description.partitions.length) return null;
+
+  const name = nameOf(place);
+  const [endOffset, offset] = [ends(name), committed ?? starts(name)];
+  if (endOffset instanceof Unknown) return endOffset;
+  if (offset instanceof Unknown) return offset;
+  if (committed !== undefined && committed > endOffset)
+    return new Unknown(`its offset ${committed} lies beyond the end of ${name}, so the log may have lost records`);
+  return { topic, partition, topicId: description.topicId, committed, offset, endOffset, reportedLag, timeMs };
 }
 
 /**
- * Adds the end offset and the lag to a position. `ends` must have been read after the position, or a fast consumer
- * would seem to be ahead of its topic.
+ * Continues the groups' tracks from `before`. `isThorough` also looks up the age of a lag that the history already
+ * shows to be harmless.
  */
-export function withEnd(position: Position, ends: ReadonlyMap<string, number>): Position {
-  const endOffset = ends.get(nameOf(position));
-  const lag = position.lag ?? (endOffset === undefined ? undefined : Math.max(0, endOffset - position.offset));
-  return { ...position, endOffset, lag, lagMs: lag === 0 ? 0 : undefined };
-}
+export async function trackGroups(
+  view: ClusterView,
+  before: ReadonlyMap<string, GroupTrack>,
+  groups: readonly GroupFacts[],
+  logs: Logs,
+  isThorough: boolean,
+): Promise<GroupTrack[]> {
+  const { clock, history } = view;
+  const places = groups.map((group) => placesOf(group, logs));
+  const uncommitted = places
+    .flat()
+    .filter((one) => one.offset === undefined && !(logs.ends(nameOf(one)) instanceof Unknown));
+  const starts = await readOffsets(view, uncommitted, 'earliest');
 
-/**
- * Sets `lagMs` of the lagging positions. For each position, it fetches the first unread record. At most `MAX_PROBES`
- * distinct offsets are fetched.
- *
- * - If no unread record exists, the lag becomes 0. This happens when only a transaction marker is left.
- * - If the user may not read the topic, or time runs out, the position is left unchanged.
- */
-export async function probeTimeLag(view: ClusterView, positions: readonly Position[]): Promise<void> {
-  const wanted = new Map<string, Map<number, Position[]>>();
-  let count = 0;
-  for (const position of positions.filter(({ lag = 0, endOffset }) => lag > 0 && endOffset !== undefined)) {
-    const offsets = getOrInsert(wanted, nameOf(position), () => new Map<number, Position[]>());
-    if (offsets.has(position.offset) || count++ < MAX_PROBES)
-      getOrInsert(offsets, position.offset, () => []).push(position);
-  }
+  const drafts = await mapSliced(clock, groups, ({ listing, commits, description }, index) => {
+    const readings = places[index]!.flatMap((place) => positionAt(place, logs, starts) ?? []);
+    const earlier = finderOf(before.get(listing.groupId));
+    const tracks = readings.flatMap((one) => (one instanceof Unknown ? [] : advance(earlier(one), one)));
+    const gap = [commits, isConsuming(listing) && description, ...readings].find((one) => one instanceof Unknown);
+    return { listing, tracks, gap };
+  });
 
-  if (count === 0) return;
-  const deadline = new AbortController();
-  const timer = view.clock.after(PROBING_MS, () => deadline.abort());
-  await using scanner = new LogScanner(view.kafka, PROBE_OPTIONS, view.clock, deadline.signal);
+  const needsLookup = (track: PositionTrack): boolean =>
+    track.lag > 0 && !track.head.isFetched && (isThorough || ageOf(track).maxMs > history.warningMs);
+  const heads = await lookUpHeads(
+    view,
+    drafts.map(({ tracks }) => tracks.filter(needsLookup)),
+  );
 
-  const probeEach = async (offsets: ReadonlyMap<number, readonly Position[]>): Promise<void> => {
-    for (const alike of offsets.values()) {
-      const timestamp = await firstTimestamp(scanner, alike[0]!);
-      for (const position of alike)
-        if (timestamp === undefined) Object.assign(position, { lag: 0, lagMs: 0 });
-        else if (timestamp >= 0) position.lagMs = Math.max(0, view.clock.nowMs() - timestamp);
-    }
-  };
-
-  const ignoringTimeout = (error: unknown): void => {
-    if (error !== deadline.signal.reason) throw error;
-  };
-
-  await Promise.all(
-    [...wanted.values()].map((offsets) => unlessKafkaError(probeEach(offsets)).catch(ignoringTimeout)),
-  ).finally(() => timer.cancel());
-}
-
-async function firstTimestamp(
-  scanner: LogScanner,
-  { topic, partition, offset, endOffset }: Position,
-): Promise<number | undefined> {
-  for await (const { records } of scanner.read(topic, { partition, from: offset, to: endOffset! }))
-    if (records.length > 0) return records[0]!.timestamp;
-  return undefined;
-}
-
-/** Returns a group's total lag and its largest time lag, from the positions whose lag is known. */
-export function totalOf(positions: readonly Position[]): { lag: number | undefined; lagMs: number | undefined } {
-  const known = positions.filter(({ lag }) => lag !== undefined);
-  if (known.length === 0) return { lag: undefined, lagMs: undefined };
-  const lag = known.reduce((sum, one) => sum + one.lag!, 0);
-  const oldest = known.reduce((most, one) => (one.lag === 0 ? most : Math.max(most, one.lagMs ?? -1)), -1);
-  return { lag, lagMs: lag === 0 ? 0 : oldest < 0 ? undefined : oldest };
+  return mapSliced(clock, drafts, ({ listing: { groupId, state }, tracks, gap }, index) => {
+    const abandoned = abandonedBy(groups[index]!);
+    const last = before.get(groupId);
+    const earlier = finderOf(last);
+    const positions = tracks.map((one) => (heads.has(one) ? advance(earlier(one), one, heads.get(one)) : one));
+    return advanceGroup(last, { groupId, state, timeMs: logs.timeMs, positions, abandoned, gap });
+  });
 }

@@ -1,10 +1,11 @@
 /** The routes for brokers and their disks, the quorum, and tiered storage. */
-import type { ConfigEntry } from '@skarab/client';
+import type { ConfigEntry, LogDir } from '@skarab/client';
 import { nameOf } from '@skarab/client/internal';
 import type { Route } from '@skarab/http';
 import type { BrokerRow, Brokers, Disk, Quorum, QuorumMember, TieredTopic } from '../api/cluster.ts';
 import type { Config, Page } from '../api/common.ts';
 import { paginate, sumOf } from '../core/paging.ts';
+import { ifKnown, type Reading, Unknown } from '../core/reading.ts';
 import { type ClusterView, onlinePartitions } from '../host/cluster-view.ts';
 import { ConsoleError, partialResults, unlessKafkaError } from '../host/console-error.ts';
 import { type Api, PAGE_QUERY, typed } from './api.ts';
@@ -23,15 +24,13 @@ export async function describeBrokers(view: ClusterView): Promise<Omit<BrokerRow
     .sort((a, b) => a.id - b.id);
 }
 
-export async function describeDisks(view: ClusterView): Promise<ReadonlyMap<number, Disk[]>> {
-  const entries = (await view.logDirs()).map(({ brokerId, logDirs }) => {
-    const disks = logDirs.map(({ path, error, totalBytes, usableBytes, replicas }) => {
-      const size = replicas.reduce((sum, replica) => sum + replica.size, 0);
-      return { path, error: error?.message, totalBytes, usableBytes, size, replicaCount: replicas.length };
-    });
-    return [brokerId, disks] as const;
-  });
-  return new Map(entries);
+export async function describeDisks(view: ClusterView): Promise<ReadonlyMap<number, Reading<Disk[]>>> {
+  const diskOf = ({ path, error, totalBytes, usableBytes, replicas }: LogDir): Disk => {
+    const size = replicas.reduce((sum, replica) => sum + replica.size, 0);
+    return { path, error: error?.message, totalBytes, usableBytes, size, replicaCount: replicas.length };
+  };
+  const brokers = [...(await view.logDirs())];
+  return new Map(brokers.map(([id, dirs]) => [id, dirs instanceof Unknown ? dirs : dirs.map(diskOf)]));
 }
 
 export async function describeQuorum(view: ClusterView): Promise<Quorum> {
@@ -90,7 +89,7 @@ export function brokerRoutes({ route }: Api): Route[] {
       ]);
       return {
         clusterId,
-        brokers: brokers.map((broker) => ({ ...broker, disks: disks?.get(broker.id) })),
+        brokers: brokers.map((broker) => ({ ...broker, disks: ifKnown(disks?.get(broker.id)) })),
         quorum,
         operations: authorizedOperations,
       };

@@ -1,31 +1,21 @@
 /** The routes for classic, consumer, share and streams groups: their members, lag and offset resets. */
-import type {
-  DescribedGroup,
-  DescribedMember,
-  GroupListing,
-  OffsetSpec,
-  StreamsTasks,
-  TopicPartition,
-} from '@skarab/client';
+import type { GroupListing, OffsetSpec, TopicPartition } from '@skarab/client';
 import { nameOf } from '@skarab/client/internal';
 import type { Route } from '@skarab/http';
 import { COUNT, integer, maybe, object, orDigits, type QueryOf } from '@skarab/http/api';
 import * as v from 'valibot';
 import type { Page } from '../api/common.ts';
-import type { GroupDetails, GroupMember, GroupOffset, GroupRow, ResetRow } from '../api/groups.ts';
+import type { GroupDetails, GroupOffset, GroupRow, ResetRow } from '../api/groups.ts';
+import { stuckMsOf, timeLagOf } from '../core/history/group-status.ts';
+import type { GroupTrack } from '../core/history/group-track.ts';
+import { ageOf } from '../core/history/position-track.ts';
 import { paginate } from '../core/paging.ts';
-import { allCommitted } from '../host/cluster-lag.ts';
-import { type ClusterView, onlinePartitions } from '../host/cluster-view.ts';
-import { ConsoleError, partialResults } from '../host/console-error.ts';
-import {
-  fetchCommittedOffsets,
-  isConsuming,
-  kindOf,
-  type Position,
-  probeTimeLag,
-  totalOf,
-  withEnd,
-} from '../host/lag.ts';
+import { ifKnown, Unknown } from '../core/reading.ts';
+import type { ClusterView } from '../host/cluster-view.ts';
+import { ConsoleError } from '../host/console-error.ts';
+import { kindOf, readCommits } from '../host/groups.ts';
+import { type GroupFacts, readGroups, readLogs, topicsOf, trackGroups } from '../host/lag.ts';
+import { allGroups } from '../host/survey.ts';
 import { type Api, PAGE_QUERY, type RequestContext, typed } from './api.ts';
 
 const RESET = {
@@ -36,119 +26,56 @@ const RESET = {
 };
 const ROWS = object({ rows: v.array(object({ topic: v.string(), partition: COUNT, from: maybe(COUNT), to: COUNT })) });
 
-interface Member extends GroupMember {
-  readonly partitions: readonly TopicPartition[];
-}
-type Described = DescribedGroup & { readonly members: readonly Member[] };
-
-function memberOf(
-  { memberId, clientId, host }: DescribedMember,
-  partitions: readonly TopicPartition[] = [],
-  tasks: readonly string[] = [],
-): Member {
-  const topics = [...Map.groupBy(partitions, ({ topic }) => topic)];
-  const assignment = topics.map(
-    ([topic, those]) =>
-      `${topic} ${those
-        .map(({ partition }) => partition)
-        .sort((a, b) => a - b)
-        .join(', ')}`,
-  );
-  return { memberId, clientId, host, assignment: [...assignment, ...tasks], partitions };
-}
-
-const tasksText = (role: string, tasks: readonly StreamsTasks[]): string[] =>
-  tasks.map(
-    ({ subtopologyId, partitions }) =>
-      `${role} ${partitions.map((partition) => `${subtopologyId}_${partition}`).join(', ')}`,
-  );
-
-/**
- * Describes each group with the Admin call for its type. The assignments of a classic group with another protocol, such
- * as Kafka Connect's, cannot be decoded and are left out.
- */
-async function describeGroups(
-  { admin }: ClusterView,
-  groups: readonly GroupListing[],
-): Promise<Map<string, Described>> {
-  const callOf = (group: GroupListing) =>
-    kindOf(group) === 'classic' && isConsuming(group) ? 'consumer' : kindOf(group);
-  const ids = (call: string): string[] =>
-    groups.filter((group) => callOf(group) === call).map(({ groupId }) => groupId);
-  const options = { includeAuthorizedOperations: true };
-
-  const [consumers, shares, classics, streams] = await Promise.all([
-    partialResults(admin.describeConsumerGroups(ids('consumer'), options)),
-    partialResults(admin.describeShareGroups(ids('share'), options)),
-    partialResults(admin.describeClassicGroups(ids('classic'), options)),
-    partialResults(admin.describeStreamsGroups(ids('streams'), options)),
-  ]);
-
-  const all: Described[] = [
-    ...[...consumers, ...shares].map((group) => ({
-      ...group,
-      members: group.members.map((one) => memberOf(one, one.assignment)),
-    })),
-    ...classics.map((group) => ({ ...group, members: group.members.map((one) => memberOf(one)) })),
-    ...streams.map((group) => ({
-      ...group,
-      members: group.members.map((one) =>
-        memberOf(
-          one,
-          [],
-          [...tasksText('active', one.assignment.activeTasks), ...tasksText('standby', one.assignment.standbyTasks)],
-        ),
-      ),
-    })),
-  ];
-
-  return new Map(all.map((group) => [group.groupId, group]));
-}
-
+/** Measures the groups now. Only the rates and the duration of a stall come from the history. */
 async function measure(view: ClusterView, groups: readonly GroupListing[]) {
-  const [described, committed] = await Promise.all([describeGroups(view, groups), fetchCommittedOffsets(view, groups)]);
-  const all = [...committed.values()].flat();
-  const used = new Set(all.map(nameOf));
-  const online = onlinePartitions(await view.describe(all.map(({ topic }) => topic)));
-  const ends = await view.offsets(
-    online.filter((one) => used.has(nameOf(one))),
-    'latest',
-  );
+  const before = view.history.groups;
+  const all = await readGroups(view, groups, [...groups]);
+  const tracks = await trackGroups(view, before, all, await readLogs(view, all), true);
 
-  const measured = groups.map((group) => ({
-    group,
-    description: described.get(group.groupId),
-    positions: (committed.get(group.groupId) ?? []).map((position) => withEnd(position, ends)),
-  }));
-  await probeTimeLag(
-    view,
-    measured.flatMap(({ positions }) => positions).sort((a, b) => (b.lag ?? 0) - (a.lag ?? 0)),
-  );
-
-  return measured.map(({ group, description, positions }) => {
-    const topics = [...new Set(positions.map(({ topic }) => topic))].sort();
-    const state = description?.state ?? group.state;
+  return all.map((facts, index) => {
+    const [track, description] = [tracks[index]!, ifKnown(facts.description)];
     const row: GroupRow = {
-      groupId: group.groupId,
-      kind: kindOf(group),
-      state,
+      groupId: track.groupId,
+      kind: kindOf(facts.listing),
+      state: description?.state ?? track.state,
       memberCount: description?.members.length,
-      topics,
-      ...totalOf(positions),
+      topics: topicsOf(facts).sort(),
+      ...view.history.statusOf(track),
     };
-    return { row, description, positions };
+    return { row, facts, track };
   });
 }
 
-function offsetsOf(positions: readonly Position[], members: readonly Member[]): GroupOffset[] {
-  const unknown = { offset: undefined, endOffset: undefined, lag: undefined, lagMs: undefined, memberId: undefined };
-  const rows = new Map<string, GroupOffset>(
-    positions.map((position) => [nameOf(position), { ...unknown, ...position }]),
-  );
-  for (const { memberId, partitions } of members)
-    for (const place of partitions)
-      rows.set(nameOf(place), { ...unknown, ...place, ...rows.get(nameOf(place)), memberId });
+function offsetsOf(
+  row: GroupRow,
+  facts: GroupFacts,
+  { positions, abandoned }: GroupTrack,
+  warningMs: number,
+): GroupOffset[] {
+  const rows = new Map<string, GroupOffset>();
+  const blank = { offset: undefined, endOffset: undefined, lag: undefined, lagMs: undefined, stuckMs: undefined };
+  const add = ({ topic, partition }: TopicPartition, fields: Partial<GroupOffset>): void => {
+    const name = nameOf({ topic, partition });
+    rows.set(name, { topic, partition, ...blank, isLate: false, memberId: undefined, ...rows.get(name), ...fields });
+  };
+
+  for (const commit of ifKnown(facts.commits) ?? []) add(commit, { offset: commit.offset });
+  for (const { memberId, partitions } of ifKnown(facts.description)?.members ?? [])
+    for (const place of partitions) add(place, { memberId });
+  for (const position of positions) {
+    const [{ endOffset, lag }, age] = [position, ageOf(position)];
+    const stuckMs =
+      row.progress === 'stuck' && !abandoned?.includes(position.topic) ? stuckMsOf(position, warningMs) : undefined;
+    add(position, { endOffset, lag, ...timeLagOf(age, warningMs), isLate: age.minMs > warningMs, stuckMs });
+  }
   return [...rows.values()].sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition);
+}
+
+/** Lists the groups that read a topic, and those whose offsets could not be read and which therefore may. */
+async function groupsOf(view: ClusterView, topic: string): Promise<GroupListing[]> {
+  const mayRead = (group: GroupFacts): boolean =>
+    topicsOf(group).includes(topic) || (group.commits instanceof Unknown && !group.commits.isForbidden);
+  return (await allGroups(view)).filter(mayRead).map(({ listing }) => listing);
 }
 
 /**
@@ -172,7 +99,8 @@ async function preview(
     throw new ConsoleError(400, `A reset by ${to} needs a value.`);
 
   const group = await findGroup(context);
-  const positions = (await fetchCommittedOffsets(view, [group])).get(group.groupId) ?? [];
+  const positions = (await readCommits(view, [group]))(group);
+  if (positions instanceof Unknown) throw new ConsoleError(positions.isForbidden ? 403 : 503, positions.reason);
   const current = new Map(positions.map((position) => [nameOf(position), position.offset]));
   const topics =
     topic === undefined
@@ -206,20 +134,20 @@ export function groupRoutes({ route }: Api): Route[] {
       'Lists groups',
       { query: { ...PAGE_QUERY, topic: v.optional(v.string()) }, returns: typed<Page<GroupRow>>() },
       async ({ view }, { query }) => {
-        const committed = query.topic === undefined ? undefined : await allCommitted(view);
-        const reads = ({ groupId }: GroupListing): boolean =>
-          committed === undefined || (committed.get(groupId) ?? []).some(({ topic }) => topic === query.topic);
-        const { total, rows } = paginate((await view.groupList()).filter(reads), ({ groupId }) => groupId, query);
+        const listed = await (query.topic === undefined ? view.groupList() : groupsOf(view, query.topic));
+        const { total, rows } = paginate(listed, ({ groupId }) => groupId, query);
         return { total, rows: (await measure(view, rows)).map(({ row }) => row) };
       },
     ),
     route('GET /groups/:group', 'Describes a group', { returns: typed<GroupDetails>() }, async (context) => {
-      const { row, description, positions } = (await measure(context.view, [await findGroup(context)]))[0]!;
-      const { members = [], coordinator, authorizedOperations: operations = [] } = description ?? {};
-      const offsets = offsetsOf(positions, members);
+      const { history } = context.view;
+      const { row, facts, track } = (await measure(context.view, [await findGroup(context)]))[0]!;
+      const { members = [], coordinator, authorizedOperations: operations = [] } = ifKnown(facts.description) ?? {};
+      const offsets = offsetsOf(row, facts, track, history.warningMs);
       return {
         ...row,
         coordinator: coordinator?.nodeId,
+        rateHistory: history.consumptionOf(row.groupId),
         members: members.map(({ partitions: _, ...member }) => member),
         offsets,
         operations,

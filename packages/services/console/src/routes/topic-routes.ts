@@ -6,8 +6,9 @@ import { integer, mapOf, maybe, object } from '@skarab/http/api';
 import * as v from 'valibot';
 import type { Page } from '../api/common.ts';
 import type { PartitionRow, TopicDetails, TopicRow } from '../api/topics.ts';
+import { isOffline, isUnderMinIsr, isUnderReplicated, MIN_ISR } from '../core/health/partition-rules.ts';
+import { ownerOf } from '../core/internal-topics.ts';
 import { paginate, sumOf } from '../core/paging.ts';
-import { isOffline, isUnderReplicated } from '../core/problems.ts';
 import { type ClusterView, onlinePartitions } from '../host/cluster-view.ts';
 import { partialResults, unlessKafkaError } from '../host/console-error.ts';
 import { type Api, FLAG, PAGE_QUERY, typed } from './api.ts';
@@ -47,7 +48,8 @@ async function measure(view: ClusterView, topics: readonly TopicDescription[], i
 }
 
 function rowOf(
-  { name, isInternal }: TopicDescription,
+  { history, clock }: ClusterView,
+  topic: TopicDescription,
   partitions: readonly PartitionRow[],
   configs: readonly ConfigEntry[] | undefined,
 ): TopicRow {
@@ -55,13 +57,18 @@ function rowOf(
     startOffset === undefined || endOffset === undefined ? undefined : endOffset - startOffset,
   );
 
+  const minIsr = valueIn(configs, MIN_ISR);
+
   return {
-    name,
-    isInternal,
+    name: topic.name,
+    isInternal: topic.isInternal,
+    owner: ownerOf(topic),
+    ...history.throughputOf(topic, clock.nowMs()),
     partitionCount: partitions.length,
     replicationFactor: partitions[0]?.replicas.length ?? 0,
     offlineCount: partitions.filter(isOffline).length,
     underReplicatedCount: partitions.filter(isUnderReplicated).length,
+    underMinIsrCount: minIsr === undefined ? undefined : partitions.filter((one) => isUnderMinIsr(one, +minIsr)).length,
     cleanupPolicy: valueIn(configs, POLICY),
     estimatedRecords: sumOf(lengths),
     size: sumOf(partitions.map(({ size }) => size)),
@@ -75,7 +82,8 @@ export function topicRoutes({ route }: Api): Route[] {
       'Lists topics',
       { query: { ...PAGE_QUERY, internal: FLAG }, returns: typed<Page<TopicRow>>() },
       async ({ view }, { query }) => {
-        const listed = (await view.topicList()).filter(({ isInternal }) => query.internal || !isInternal);
+        const hasAll = query.internal || query.search !== '';
+        const listed = (await view.topicList()).filter((topic) => hasAll || ownerOf(topic) === undefined);
         const { total, rows } = paginate(listed, ({ name }) => name, query);
         const topics = await view.describe(rows.map(({ name }) => name));
         const [partitionsOf, described] = await Promise.all([
@@ -83,13 +91,13 @@ export function topicRoutes({ route }: Api): Route[] {
           unlessKafkaError(
             partialResults(
               view.admin.describeConfigs(
-                topics.map(({ name }) => ({ type: 'TOPIC' as const, name, configs: [POLICY] })),
+                topics.map(({ name }) => ({ type: 'TOPIC' as const, name, configs: [POLICY, MIN_ISR] })),
               ),
             ),
           ),
         ]);
         const configs = new Map(described?.map(({ name, configs }) => [name, configs]));
-        return { total, rows: topics.map((topic) => rowOf(topic, partitionsOf(topic), configs.get(topic.name))) };
+        return { total, rows: topics.map((topic) => rowOf(view, topic, partitionsOf(topic), configs.get(topic.name))) };
       },
     ),
     route(
@@ -102,7 +110,7 @@ export function topicRoutes({ route }: Api): Route[] {
         const configs = (await unlessKafkaError(view.admin.describeConfigs({ type: 'TOPIC', name })))?.configs;
         const partitions = (await measure(view, [topic], valueIn(configs, TIERING) === 'true'))(topic);
         return {
-          ...rowOf(topic, partitions, configs),
+          ...rowOf(view, topic, partitions, configs),
           topicId: topic.topicId,
           partitions,
           configs: configs && configsOf(configs),

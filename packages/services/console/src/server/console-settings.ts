@@ -58,6 +58,10 @@ export const consoleSettings = {
   oidcUsers: restricting(list('oidc.allowed.users', [])),
   /** If set, an OIDC user must have one of these groups or roles. */
   oidcGroups: restricting(list('oidc.allowed.groups', [])),
+  /**
+   * If set, only OIDC users with one of these groups or roles may make changes. The console is read-only for others.
+   */
+  oidcWriteGroups: restricting(list('oidc.write.groups', [])),
   /** The claim that holds the groups or roles. A path such as `realm_access.roles` names a nested claim. */
   oidcGroupsClaim: text('oidc.groups.claim', 'groups'),
   /** If set, an OIDC user must have an email address in one of these domains, with `email_verified: true`. */
@@ -72,8 +76,13 @@ export const consoleSettings = {
    * go to the console's log.
    */
   auditFile: restricting(text('audit.log.file', undefined)),
-  /** The overview warns about a group whose oldest unread record is older than this. */
+  /**
+   * A group is behind if its oldest unread record is older than this, and stuck if it has not moved for this long. A
+   * transaction may stay open for this long. Keep it above the commit interval of your consumers.
+   */
   lagWarningMs: integer('lag.warning.ms', 60_000),
+  /** How often the offsets of all topics and groups are sampled, for rates and trends, while the console is in use. */
+  sampleIntervalMs: integer('offsets.sample.interval.ms', 10_000, 1000),
   /**
    * The maximum number of concurrent searches and live views. A tenth of this limit is reserved for users who have no
    * search running.
@@ -90,6 +99,8 @@ export const clusterSettings = {
   bootstrapServers: text('bootstrap.servers', 'localhost:9092'),
   /** The name of the first cluster, in the UI and in its URLs. */
   name: text('cluster.name', 'kafka'),
+  /** Whether every page and dialog marks the cluster as production. */
+  isProduction: flag('cluster.production', false),
   /**
    * The SASL mechanism with which the console authenticates to this cluster as the logged-in user. With
    * `login.method=KAFKA`, choose PLAIN or SCRAM, which pass the password on. With OIDC, choose OAUTHBEARER, or SCRAM,

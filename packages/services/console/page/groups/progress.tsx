@@ -1,0 +1,40 @@
+/** The cells that say how a group is doing. */
+import type { GroupStatus, Progress, TimeLag } from '../../src/api/groups.ts';
+import { count, duration } from '../shared/format.ts';
+import { Badge, type Tone } from '../shared/layout.tsx';
+import { Sparkline } from '../shared/sparkline.tsx';
+
+const BADGES: Readonly<Record<Progress, readonly [string, Tone]>> = {
+  'up-to-date': ['Up to date', 'good'],
+  'keeping-up': ['Keeping up', 'good'],
+  'catching-up': ['Catching up', 'warning'],
+  behind: ['Behind', 'warning'],
+  'falling-behind': ['Falling behind', 'warning'],
+  stuck: ['Stuck', 'critical'],
+  stopped: ['Not consuming', 'neutral'],
+  unknown: ['Unknown', 'neutral'],
+};
+const BOUNDS = { 'at-least': '≥ ', 'at-most': '≤ ' };
+
+export function ProgressBadge({ group: { progress, stuckMs, catchUpMs } }: { readonly group: GroupStatus }) {
+  if (progress === undefined) return <>–</>;
+  const [text, tone] = BADGES[progress];
+  return (
+    <Badge tone={tone}>
+      {text}
+      {stuckMs !== undefined && ` for ${duration(stuckMs)}`}
+      {catchUpMs !== undefined && ` in ${duration(catchUpMs)}`}
+    </Badge>
+  );
+}
+
+export const Lag = ({ group }: { readonly group: GroupStatus }) => (
+  <>
+    {count(group.lag)}
+    <Sparkline series={group.lagHistory} />
+  </>
+);
+
+/** Shows the time lag: the age of the oldest record that the group has not consumed. */
+export const timeBehind = ({ lagMs, lagBound }: TimeLag): string =>
+  lagMs === 0 ? '0 s' : (lagBound === undefined ? '' : BOUNDS[lagBound]) + duration(lagMs);

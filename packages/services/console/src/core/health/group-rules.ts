@@ -1,0 +1,116 @@
+/** The health rules for groups. They put `judgeGroup`'s verdict into words. */
+import type { Judgement } from '../history/group-status.ts';
+import type { GroupTrack } from '../history/group-track.ts';
+import { CONNECT_CAUSE } from './connector-rules.ts';
+import { connectorCause, type Finding, transactionCause, unknownFinding } from './findings.ts';
+import { counted, durationText, listText } from './wording.ts';
+
+type Wording = Pick<Finding, 'severity' | 'text' | 'plural' | 'nextStep'> & Partial<Finding>;
+
+function outlookOf({ progress, catchUpMs }: Judgement['status']): string {
+  if (catchUpMs !== undefined) return ` It will catch up in about ${durationText(catchUpMs)}.`;
+  return progress === 'falling-behind' ? ' Its lag is growing.' : '';
+}
+
+function describeLag(group: GroupTrack, { status, late }: Judgement): Wording | undefined {
+  if (late === undefined) return undefined;
+  const { position, ageMs, stuckMs, count } = late;
+  const { topic, partition, offset, committed, lag } = position;
+  const name = `The group ${group.groupId}`;
+  const place = `${topic}-${partition}${count > 1 ? ` and ${counted(count - 1, 'other partition')}` : ''}`;
+  const age = `${status.lagBound === undefined ? '' : 'at least '}${durationText(ageMs)}`;
+  const total = group.positions.reduce((sum, one) => sum + one.lag, 0);
+  const behind = `${age} behind, by about ${counted(total, 'record')}`;
+
+  if (stuckMs !== undefined)
+    return {
+      severity: 'critical',
+      text: `${name} is stuck at offset ${offset} of ${place}. It has not moved there for ${durationText(stuckMs)}, and is ${behind}.`,
+      plural: 'groups are stuck',
+      nextStep:
+        "Look at that record, and at the consumer's log. If the consumer cannot process the record, stop the group and move its offset past it.",
+      link: { to: 'topic', name: topic, at: { partition, offset } },
+    };
+
+  if (status.progress === 'stopped')
+    return group.activeMs === undefined
+      ? {
+          severity: 'notice',
+          text: `${name} has no members, and is ${behind}.`,
+          plural: 'groups have no members, and are behind',
+          nextStep: 'Start its consumers, or delete the group if nobody needs it.',
+        }
+      : {
+          severity: 'warning',
+          text: `${name} has lost all its members, and is ${behind}.`,
+          plural: 'groups have lost all their members',
+          nextStep:
+            'Read the logs of its consumers, and start them. If they fail again, look at the first unread record.',
+        };
+
+  if (committed === undefined)
+    return {
+      severity: 'warning',
+      text: `${name} has never committed in ${topic}-${partition}, where about ${counted(lag, 'record')} may have waited for ${age}.`,
+      plural: 'groups have never committed in one of their partitions',
+      nextStep:
+        'Check whether its consumer hangs at the first record. If it has started at the end on purpose, its first commit ends this warning.',
+    };
+
+  return {
+    severity: 'warning',
+    text: `${name} is ${behind}.${outlookOf(status)}`,
+    plural: 'groups are behind',
+    nextStep:
+      status.progress === 'catching-up'
+        ? 'Wait, or add consumers if that is too long.'
+        : 'If one partition is behind, look at the record at its offset. If all are, add consumers or make them faster.',
+  };
+}
+
+/** A transaction that blocks a group starts at the group's offset, or after the marker at that offset. */
+function causesOf({ groupId }: GroupTrack, { late }: Judgement): string[] {
+  const connector = /^connect-(.+)/.exec(groupId)?.[1];
+  const { topic, partition, offset } = late!.position;
+  return [
+    ...(connector === undefined ? [] : [connectorCause(connector), CONNECT_CAUSE]),
+    ...[offset, offset + 1].map((start) => transactionCause(`${topic}-${partition}`, start)),
+  ];
+}
+
+export function groupFindings(group: GroupTrack, judgement: Judgement): Finding[] {
+  const { groupId: subject } = group;
+  const { rebalancingMs, unknown } = judgement;
+  const link = { to: 'group', name: subject } as const;
+  const findings: Finding[] = [];
+
+  const lag = describeLag(group, judgement);
+  if (rebalancingMs !== undefined)
+    findings.push({
+      severity: 'warning',
+      subject,
+      text: `The group ${subject} has been rebalancing for ${durationText(rebalancingMs)}.`,
+      plural: 'groups keep rebalancing',
+      nextStep: 'Look for a consumer that keeps restarting, or that takes longer than max.poll.interval.ms to poll.',
+      link,
+      ids: [`rebalance:${subject}`],
+    });
+  if (lag !== undefined) {
+    const causes = [...causesOf(group, judgement), ...(rebalancingMs === undefined ? [] : [`rebalance:${subject}`])];
+    findings.push({ subject, link, causes, ...lag });
+  }
+  const left = new Set(
+    group.positions.filter((one) => one.lag > 0 && group.abandoned?.includes(one.topic)).map(({ topic }) => topic),
+  );
+  if (left.size > 0)
+    findings.push({
+      severity: 'notice',
+      subject,
+      text: `The group ${subject} has unread records in ${listText([...left])}, which none of its members reads.`,
+      plural: 'groups have unread records in topics that none of their members reads',
+      nextStep: "Check the subscription of its consumers. If it is right, delete the group's offsets there.",
+      link,
+    });
+  if (unknown !== undefined) findings.push(unknownFinding(unknown, 'lag', 'group', subject, link));
+  return findings;
+}

@@ -1,0 +1,100 @@
+/** Decides how a group is doing. The list, the group's page and the health check all show this one verdict. */
+import type { GroupStatus, Progress, TimeLag } from '../../api/groups.ts';
+import { Unknown } from '../reading.ts';
+import { type GroupTrack, hasMembers, lagOf } from './group-track.ts';
+import { type Age, ageOf, isPrecise, mayBeMarker, type PositionTrack } from './position-track.ts';
+
+/** A lag that changes by less than this share of the consumed records counts as steady. */
+const STEADY = 0.05;
+
+/** The changes per second in the last minute. They are undefined until there are enough samples. */
+export interface GroupRates {
+  readonly consumed: number | undefined;
+  readonly lag: number | undefined;
+}
+
+export interface Judgement {
+  readonly status: Omit<GroupStatus, 'lagHistory'>;
+  /** The worst partition of a group that is too far behind. `count` is the number of partitions like it. */
+  readonly late:
+    | {
+        readonly position: PositionTrack;
+        readonly ageMs: number;
+        readonly stuckMs: number | undefined;
+        readonly count: number;
+      }
+    | undefined;
+  /** Why the group may be further behind than it seems. */
+  readonly unknown: Unknown | undefined;
+  /** How long the group has been rebalancing, if that is too long. */
+  readonly rebalancingMs: number | undefined;
+}
+
+const MAYBE_MARKER = new Unknown(
+  'one old offset is unread, and the console has not been able to read whether it is a record or a transaction marker',
+);
+const UNKNOWN_AGE = new Unknown('it has unread records, whose age has not been measured yet');
+
+export function timeLagOf(age: Age, warningMs: number): TimeLag {
+  if (isPrecise(age)) return { lagMs: age.minMs };
+  if (age.minMs > warningMs) return { lagMs: age.minMs, lagBound: 'at-least' };
+  return age.maxMs <= warningMs ? { lagMs: age.maxMs, lagBound: 'at-most' } : { lagMs: undefined };
+}
+
+/** Returns for how long the group has not moved in a partition with unread records, if that is too long. */
+export function stuckMsOf({ stalledSinceMs, timeMs }: PositionTrack, warningMs: number): number | undefined {
+  return stalledSinceMs !== undefined && timeMs - stalledSinceMs > warningMs ? timeMs - stalledSinceMs : undefined;
+}
+
+function trendOf({ consumed, lag }: GroupRates): Progress {
+  if (consumed === undefined || lag === undefined || Math.abs(lag) <= STEADY * consumed) return 'behind';
+  return lag < 0 ? 'catching-up' : 'falling-behind';
+}
+
+export function judgeGroup(group: GroupTrack, rates: GroupRates, warningMs: number): Judgement {
+  const { positions, gap, timeMs, movedMs = Number.NEGATIVE_INFINITY, rebalancingSinceMs = timeMs } = group;
+  // Consumers that assign partitions to themselves commit offsets without being members.
+  const isRunning = hasMembers(group.state) || timeMs - movedMs <= warningMs;
+  // Kafka keeps a group's offsets for a week after it has unsubscribed from their topic.
+  const aged = positions
+    .filter(({ topic }) => !group.abandoned?.includes(topic))
+    .map((position) => ({
+      position,
+      age: ageOf(position),
+      stuckMs: isRunning ? stuckMsOf(position, warningMs) : undefined,
+    }));
+
+  const overdue = aged.filter(({ age }) => age.minMs > warningMs).sort((a, b) => b.age.minMs - a.age.minMs);
+  const stuck = overdue.filter(({ stuckMs }) => stuckMs !== undefined);
+  const alike = stuck.length > 0 ? stuck : overdue;
+  const late = alike[0] && { ...alike[0], ageMs: overdue[0]!.age.minMs, count: alike.length };
+  const undecided = late === undefined ? aged.find(({ age }) => age.maxMs > warningMs) : undefined;
+  const unknown = gap ?? (undecided && (mayBeMarker(undecided.position) ? MAYBE_MARKER : UNKNOWN_AGE));
+
+  const isIdle = positions.length === 0 && gap === undefined;
+  const lag = isIdle ? undefined : lagOf(group);
+  const decide = (): Progress | undefined => {
+    if (stuck.length > 0) return 'stuck';
+    if (late !== undefined) return isRunning ? trendOf(rates) : 'stopped';
+    if (unknown !== undefined) return 'unknown';
+    return isIdle ? undefined : lag === 0 ? 'up-to-date' : 'keeping-up';
+  };
+
+  const progress = decide();
+  const oldest = (bound: keyof Age): number => aged.reduce((most, { age }) => Math.max(most, age[bound]), 0);
+  const age = { minMs: oldest('minMs'), maxMs: lag === undefined ? Number.POSITIVE_INFINITY : oldest('maxMs') };
+  return {
+    status: {
+      progress,
+      lag,
+      ...timeLagOf(age, warningMs),
+      recordsPerSecond: lag === undefined ? undefined : rates.consumed,
+      catchUpMs: progress === 'catching-up' && lag !== undefined ? (1000 * lag) / -rates.lag! : undefined,
+      stuckMs: late?.stuckMs,
+      unknownReason: unknown?.reason,
+    },
+    late,
+    unknown,
+    rebalancingMs: timeMs - rebalancingSinceMs > warningMs ? timeMs - rebalancingSinceMs : undefined,
+  };
+}

@@ -1,0 +1,87 @@
+/** What the console remembers about a group from one sample to the next. */
+import type { Unknown } from '../reading.ts';
+import { continues, type PositionTrack } from './position-track.ts';
+
+/** Two samples that are further apart do not show that one rebalance has lasted all the time. */
+const MAX_GAP_MS = 120_000;
+
+/** One measurement of a group. */
+export interface GroupSample {
+  readonly groupId: string;
+  readonly state: string;
+  readonly timeMs: number;
+  readonly positions: readonly PositionTrack[];
+  /** The topics in which a stable group has offsets, but which none of its members reads. */
+  readonly abandoned?: readonly string[] | undefined;
+  /** Why `positions` may be incomplete. */
+  readonly gap: Unknown | undefined;
+}
+
+export interface GroupTrack extends GroupSample {
+  /** The latest track of each partition. It has more than `positions` while some cannot be measured. */
+  readonly remembered: readonly PositionTrack[];
+  /** The number of offsets that the group has moved forward since the first sample. */
+  readonly consumed: number;
+  /** When the group was last seen with a member or with progress. */
+  readonly activeMs: number | undefined;
+  /** When the group was last seen with progress. */
+  readonly movedMs: number | undefined;
+  readonly rebalancingSinceMs: number | undefined;
+}
+
+export const hasMembers = (state: string): boolean => !/^(empty|dead)$/i.test(state);
+export const isRebalancing = (state: string): boolean => /rebalance|assigning|reconciling|ready/i.test(state);
+
+type Place = Pick<PositionTrack, 'topic' | 'partition'>;
+
+const keyOf = ({ topic, partition }: Place): string => `${topic}-${partition}`;
+
+/**
+ * Returns a function that finds a partition's remembered track. Samples list the partitions in the same order, so it
+ * rarely needs an index.
+ */
+export function finderOf(group: GroupTrack | undefined): (place: Place) => PositionTrack | undefined {
+  let [cursor, index] = [0, undefined as Map<string, PositionTrack> | undefined];
+  return (place) => {
+    if (group === undefined) return undefined;
+    const next = group.remembered[cursor++];
+    if (next?.partition === place.partition && next.topic === place.topic) return next;
+    index ??= new Map(group.remembered.map((track) => [keyOf(track), track]));
+    return index.get(keyOf(place));
+  };
+}
+
+const merged = (older: readonly PositionTrack[], newer: readonly PositionTrack[]): PositionTrack[] => [
+  ...new Map([...older, ...newer].map((track) => [keyOf(track), track])).values(),
+];
+
+export function advanceGroup(before: GroupTrack | undefined, sample: GroupSample): GroupTrack {
+  const { groupId, state, timeMs, positions, abandoned, gap } = sample;
+  const earlier = finderOf(before);
+  let moved = 0;
+  for (const position of positions) {
+    const last = earlier(position);
+    if (last?.committed !== undefined && continues(last, position)) moved += position.offset - last.offset;
+  }
+
+  const isRecent = before !== undefined && timeMs - before.timeMs <= MAX_GAP_MS;
+  return {
+    groupId,
+    state,
+    timeMs,
+    positions,
+    abandoned,
+    gap,
+    remembered: gap === undefined ? positions : merged(before?.remembered ?? [], positions),
+    consumed: (before?.consumed ?? 0) + moved,
+    activeMs: hasMembers(state) || moved > 0 ? timeMs : before?.activeMs,
+    movedMs: moved > 0 ? timeMs : before?.movedMs,
+    rebalancingSinceMs: isRebalancing(state)
+      ? ((isRecent ? before.rebalancingSinceMs : undefined) ?? timeMs)
+      : undefined,
+  };
+}
+
+/** Returns undefined if the lag of any partition is unknown. */
+export const lagOf = ({ gap, positions }: GroupSample): number | undefined =>
+  gap === undefined ? positions.reduce((sum, { lag }) => sum + lag, 0) : undefined;

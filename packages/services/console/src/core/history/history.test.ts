@@ -1,0 +1,141 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { seededRandom } from '@skarab/base';
+import { seeds } from '../../../../../../tests/harness/seeds.ts';
+import { Unknown } from '../reading.ts';
+import { advanceGroup, type GroupTrack } from './group-track.ts';
+import { OffsetHistory } from './offset-history.ts';
+import { advance, ageOf, isPrecise, type Position, type PositionTrack } from './position-track.ts';
+import { MAX_SAMPLES, PERIOD_MS, TimeTable } from './time-table.ts';
+import { narrow, nextLookup } from './timestamp-search.ts';
+
+const START_MS = 1_800_000_000_000;
+const WARNING_MS = 60_000;
+const TOPIC = { name: 'orders', topicId: 'a' };
+
+const positionOf = (seconds: number, committed: number | undefined, endOffset: number, topicId = 'a'): Position => {
+  const timeMs = START_MS + 1000 * seconds;
+  return { topic: 'orders', partition: 0, topicId, committed, offset: committed ?? 0, endOffset, timeMs };
+};
+
+/** Samples a group every ten seconds, without ever looking at a record. `null` stands for a failed measurement. */
+function watch(seconds: number, at: (seconds: number) => Position | null, state = 'Stable') {
+  const history = new OffsetHistory(WARNING_MS);
+  let group: GroupTrack | undefined;
+  for (let now = 0; now <= seconds; now += 10) {
+    const [position, timeMs] = [at(now), START_MS + 1000 * now];
+    const positions = position === null ? [] : [advance(group?.remembered[0], position)];
+    const gap = position === null ? new Unknown('timed out') : undefined;
+    group = advanceGroup(group, { groupId: 'g', state, timeMs, positions, gap });
+    history.add(timeMs, [{ ...TOPIC, appended: position?.endOffset, isInternal: false }], [group]);
+  }
+  return { ...history.statusOf(group!), throughput: history.throughputOf(TOPIC, group!.timeMs) };
+}
+
+test('offsets alone show the rates, the trend of a lag, and the time to catch up', () => {
+  const catching = watch(120, (s) => positionOf(s, 150 * s, 100_000 + 100 * s));
+  assert.deepEqual(
+    [
+      catching.progress,
+      catching.recordsPerSecond,
+      catching.lag,
+      catching.catchUpMs,
+      catching.throughput.recordsPerSecond,
+    ],
+    ['catching-up', 150, 94_000, 1_880_000, 100],
+  );
+
+  const progressAt = (rate: number, lag: number) => watch(120, (s) => positionOf(s, rate * s, lag + 100 * s)).progress;
+  assert.deepEqual(
+    [progressAt(50, 1e5), progressAt(100, 1e5), progressAt(100, 500), progressAt(100, 0)],
+    ['falling-behind', 'behind', 'keeping-up', 'up-to-date'],
+  );
+  const trendOf = (endAt: (s: number) => number) => watch(600, (s) => positionOf(s, 0, endAt(s))).throughput.trend;
+  assert.deepEqual(
+    [trendOf((s) => s), trendOf((s) => s ** 3), trendOf((s) => Math.min(s, 300))],
+    ['steady', 'rising', 'falling'],
+  );
+});
+
+test('a group is stuck once it has not moved for the warning time, also across a failed sample', () => {
+  const stuck = (s: number) => (s === 30 ? null : positionOf(s, 5, 100));
+  assert.equal(watch(60, stuck).progress, 'unknown');
+  assert.deepEqual([watch(70, stuck).progress, watch(70, stuck).stuckMs], ['stuck', 70_000]);
+  assert.equal(watch(70, stuck, 'Empty').progress, 'stopped');
+  assert.equal(watch(70, (s) => positionOf(s, undefined, 100 + s)).progress, 'falling-behind');
+  assert.equal(watch(80, (s) => positionOf(s, undefined, 100 + s)).progress, 'stuck');
+});
+
+test('a group is not stuck after a quiet time, before a possible marker, or in a topic that was created again', () => {
+  assert.equal(watch(600, (s) => positionOf(s, 100, s < 590 ? 100 : 200)).progress, 'keeping-up');
+  assert.equal(watch(600, (s) => positionOf(s, 99, 100)).progress, 'unknown');
+  assert.equal(watch(600, (s) => positionOf(s, 5, 100, s < 590 ? 'a' : 'b')).progress, 'unknown');
+});
+
+test('a failed sample makes the lag and the rates unknown, and not zero', () => {
+  const { progress, lag, lagMs, recordsPerSecond, lagHistory, throughput } = watch(30, (s) =>
+    s === 30 ? null : positionOf(s, s, s),
+  );
+  assert.deepEqual(
+    [progress, lag, lagMs, recordsPerSecond, lagHistory.at(-1)![1], throughput.recordsPerSecond],
+    ['unknown', undefined, undefined, undefined, null, undefined],
+  );
+});
+
+for (const seed of seeds(20))
+  test(`the true age of a lag always lies within its bounds, seed ${seed}`, () => {
+    const random = seededRandom(seed);
+    const arrivals: number[] = [];
+    let [seconds, committed, track] = [0, 0, undefined as PositionTrack | undefined];
+    for (let step = 0; step < 300; step++) {
+      for (let count = random.int(3) * random.int(5); count > 0; count--) arrivals.push(++seconds);
+      seconds += random.int(30);
+      if (random.int(3) === 0) committed += random.int(arrivals.length - committed + 1);
+      if (random.int(50) === 0) [committed, track] = [random.int(committed + 1), undefined];
+
+      track = advance(track, positionOf(seconds, committed, arrivals.length));
+      const [{ minMs, maxMs }, trueMs] = [ageOf(track), 1000 * (seconds - (arrivals[committed] ?? seconds))];
+      assert.ok(minMs <= trueMs && trueMs <= maxMs, `${minMs} <= ${trueMs} <= ${maxMs} in step ${step}`);
+    }
+  });
+
+for (const seed of seeds(20))
+  test(`ten lookups by time find the age of a record, even after retention has deleted it, seed ${seed}`, () => {
+    const random = seededRandom(seed);
+    const timestamps = Array.from({ length: 200 }, () => START_MS - Math.round(10 ** (2 + 8 * random.next())));
+    timestamps.sort((a, b) => a - b);
+    const [start, committed] = [random.int(100), random.int(198)];
+    const position = positionOf(0, committed, timestamps.length);
+
+    let track = advance(undefined, position);
+    for (
+      let round = 0, time = nextLookup(track, WARNING_MS);
+      time !== undefined;
+      time = nextLookup(track, WARNING_MS)
+    ) {
+      assert.ok(++round <= 10);
+      const offset = timestamps.findIndex((one, index) => index >= start && one >= time!);
+      track = advance(undefined, position, narrow(track, time, { offset, timestamp: timestamps[offset] ?? -1 }));
+    }
+    const [age, trueMs] = [ageOf(track), START_MS - timestamps[Math.max(start, committed)]!];
+    assert.ok(isPrecise(age) && age.minMs <= trueMs && trueMs <= age.maxMs, JSON.stringify({ age, trueMs }));
+  });
+
+test('a table stays bounded, covers its period evenly, and forgets what is gone', () => {
+  const table = new TimeTable();
+  for (let step = 0; step < 2000; step++)
+    table.add(2000 * step, [
+      ['counter', 10 * step],
+      [`short-lived ${Math.floor(step / 10)}`, 1],
+    ]);
+  assert.ok(table.size <= MAX_SAMPLES + 10);
+
+  const times = table.values('counter').map(([timeMs]) => timeMs);
+  assert.ok(times.at(-1)! - times[0]! > 0.9 * PERIOD_MS && times.at(-1)! - times[0]! <= PERIOD_MS);
+  assert.ok(times.slice(1).every((timeMs, index) => timeMs - times[index]! < (3 * PERIOD_MS) / MAX_SAMPLES));
+  assert.deepEqual(new Set(table.rates('counter').map(([, rate]) => rate)), new Set([5]));
+  assert.deepEqual([table.slope('counter', 4e6), table.slope('counter', 5e6)], [5, undefined]);
+
+  table.add(0, [['counter', 1]]);
+  assert.deepEqual(table.values('counter'), [[0, 1]], 'the clock was set back');
+});

@@ -1,0 +1,37 @@
+/** Reads topics and their offsets. What fails becomes `Unknown`, and is never silently left out. */
+import type { OffsetSpec, TopicDescription, TopicPartition } from '@skarab/client';
+import { nameOf } from '@skarab/client/internal';
+import { brokerCause } from '../core/health/findings.ts';
+import { isOffline, missingBrokers } from '../core/health/partition-rules.ts';
+import { type Readings, Unknown } from '../core/reading.ts';
+import { type ClusterView, onlinePartitions } from './cluster-view.ts';
+import { readEach } from './console-error.ts';
+
+export const readTopics = (view: ClusterView, names: Iterable<string>): Promise<Readings<TopicDescription>> =>
+  readEach(view.admin.describeTopics([...new Set(names)]), ({ name }) => name);
+
+export async function readOffsets(
+  view: ClusterView,
+  partitions: readonly TopicPartition[],
+  at: OffsetSpec,
+  isolationLevel: 'read_committed' | 'read_uncommitted' = 'read_uncommitted',
+): Promise<Readings<number>> {
+  const queries = partitions.map(({ topic, partition }) => ({ topic, partition, at }));
+  const found = await readEach(view.admin.listOffsets(queries, { isolationLevel }), nameOf);
+  return (name) => {
+    const one = found(name);
+    return one instanceof Unknown ? one : one.offset;
+  };
+}
+
+/** Reads the end offsets of topics. That of a partition without a leader is unknown because of its brokers. */
+export async function readEnds(view: ClusterView, topics: readonly TopicDescription[]): Promise<Readings<number>> {
+  const ends = await readOffsets(view, onlinePartitions(topics), 'latest');
+  const offline = new Map<string, Unknown>();
+  for (const { name: topic, partitions } of topics)
+    for (const one of partitions.filter(isOffline)) {
+      const name = nameOf({ topic, partition: one.partition });
+      offline.set(name, new Unknown(`${name} has no leader`, '', missingBrokers([one]).map(brokerCause)));
+    }
+  return (name) => offline.get(name) ?? ends(name);
+}
