@@ -1,5 +1,5 @@
 /** The login and logout routes, which are reachable without a session. */
-import { ANONYMOUS_CALLER, type Caller, type HttpRequest, type HttpResponse, json, type Route } from '@skarab/http';
+import { ANONYMOUS_CALLER, type HttpRequest, type HttpResponse, json, type Route } from '@skarab/http';
 import { asIs, object } from '@skarab/http/api';
 import * as v from 'valibot';
 import type { Logout, Session } from '../api/common.ts';
@@ -7,7 +7,7 @@ import { ConsoleError } from '../host/console-error.ts';
 import { type Api, typed } from '../routes/api.ts';
 import { OidcLogin } from './oidc-login.ts';
 import { PasswordLogin } from './password-login.ts';
-import { cookieOf, type Login } from './sessions.ts';
+import { cookieOf, type Login, type User } from './sessions.ts';
 
 const ATTEMPT_COOKIE = 'skarab-login';
 const ATTEMPT_MS = 600_000;
@@ -49,10 +49,11 @@ export function loginRoutes(api: Api): Route[] {
   const first = clusters.values().next().value!;
   const passwords = settings.login === 'KAFKA' ? new PasswordLogin(first.options, context.clock) : undefined;
 
-  const sessionOf = (caller: Caller | undefined): Session => ({
+  const sessionOf = (caller: User | undefined): Session => ({
     login: settings.login.toLowerCase() as Session['login'],
     user: caller === ANONYMOUS_CALLER ? undefined : caller?.principal.name,
-    isReadOnly: settings.isReadOnly,
+    isReadOnly: settings.isReadOnly || caller?.isViewer === true,
+    isViewer: (!settings.isReadOnly && caller?.isViewer) || undefined,
     clusters: caller === undefined ? [] : [...clusters.values()].map(({ summary }) => summary),
   });
   const returns = typed<Session>();

@@ -1,13 +1,13 @@
 /** Logs users in at an OpenID Connect (OIDC) provider, with the authorization code flow and PKCE. */
 import { Buffer } from 'node:buffer';
 import { type Clock, ConfigError } from '@skarab/base';
-import { type Caller, isLoopback } from '@skarab/http';
+import { isLoopback } from '@skarab/http';
 import { USER_TYPE } from '@skarab/security';
 import type { ClientAuth, Configuration, IDToken, TokenEndpointResponse } from 'openid-client';
 import { ConsoleError } from '../host/console-error.ts';
 import type { Settings } from '../routes/api.ts';
-import { authorizeUser, needsUserInfo } from './oidc-users.ts';
-import type { Login } from './sessions.ts';
+import { authorizeUser, needsUserInfo, type OidcUser } from './oidc-users.ts';
+import type { Login, User } from './sessions.ts';
 
 /** An access token is refreshed this long before it expires. */
 const MARGIN_MS = 20_000;
@@ -98,11 +98,11 @@ export class OidcLogin {
   }
 
   /**
-   * Returns the user's name, fetching the userinfo endpoint if the ID token lacks a needed claim.
+   * Returns the user, fetching the userinfo endpoint if the ID token lacks a needed claim.
    *
    * @throws ConsoleError 401, 403.
    */
-  async #resolveUser(claims: IDToken, accessToken: string): Promise<string> {
+  async #resolveUser(claims: IDToken, accessToken: string): Promise<OidcUser> {
     if (!needsUserInfo(claims, this.#settings)) return authorizeUser(claims, this.#settings);
     const [oidc, configuration] = await Promise.all([library(), this.#discovered()]);
     const info = await oidc.fetchUserInfo(configuration, accessToken, claims.sub).catch(() => undefined);
@@ -119,7 +119,9 @@ export class OidcLogin {
    * Creates the session's login, which refreshes its tokens. The login ends when the provider refuses a refresh, so a
    * user whom the provider has blocked is soon logged out.
    */
-  #createLogin(user: string, claims: IDToken, first: TokenEndpointResponse): Login {
+  #createLogin(admitted: OidcUser, claims: IDToken, first: TokenEndpointResponse): Login {
+    const { name: user } = admitted;
+    let { isViewer } = admitted;
     const stateOf = (tokens: TokenEndpointResponse, earlier?: TokenEndpointResponse) => {
       const lifetimeMs = 1000 * (tokens.expires_in ?? claims.exp - claims.iat);
       const renewAtMs = this.#clock.nowMs() + Math.max(lifetimeMs / 2, lifetimeMs - MARGIN_MS);
@@ -135,12 +137,12 @@ export class OidcLogin {
       // Check the allowlists again, because the user may have left the allowed groups. If the refresh returns no ID
       // token, the userinfo endpoint is asked.
       const { sub, iss, aud, iat, exp } = claims;
-      const isLimited = this.#settings.oidcGroups.length + this.#settings.oidcDomains.length > 0;
-      if (
-        isLimited &&
-        (await this.#resolveUser(tokens.claims() ?? { sub, iss, aud, iat, exp }, tokens.access_token)) !== user
-      )
-        return undefined;
+      const { oidcGroups, oidcWriteGroups, oidcDomains } = this.#settings;
+      if (oidcGroups.length + oidcWriteGroups.length + oidcDomains.length > 0) {
+        const now = await this.#resolveUser(tokens.claims() ?? { sub, iss, aud, iat, exp }, tokens.access_token);
+        if (now.name !== user) return undefined;
+        isViewer = now.isViewer;
+      }
       return stateOf(tokens, state.tokens);
     };
 
@@ -155,9 +157,12 @@ export class OidcLogin {
       (await fresh())?.tokens.access_token ?? Promise.reject(new ConsoleError(401, 'The login has ended.'));
     // Use one `Caller` object for the whole session, so that a refreshed token resets neither the user's Kafka
     // connections nor the chart history.
-    const caller: Caller = {
+    const caller: User = {
       principal: { type: USER_TYPE, name: user },
       credentials: { kind: 'token', token: first.access_token, latest },
+      get isViewer() {
+        return isViewer;
+      },
     };
 
     return {

@@ -4,7 +4,10 @@ import { ConsoleError } from '../host/console-error.ts';
 import type { Settings } from '../routes/api.ts';
 
 type Claims = Readonly<Record<string, unknown>>;
-type Rules = Pick<Settings, 'oidcUserClaim' | 'oidcUsers' | 'oidcGroups' | 'oidcGroupsClaim' | 'oidcDomains'>;
+type Rules = Pick<
+  Settings,
+  'oidcUserClaim' | 'oidcUsers' | 'oidcGroups' | 'oidcWriteGroups' | 'oidcGroupsClaim' | 'oidcDomains'
+>;
 
 const claimAt = (claims: Claims, path: string): unknown =>
   claims[path] ?? path.split('.').reduce<unknown>((inner, name) => (inner as Claims | undefined)?.[name], claims);
@@ -12,25 +15,31 @@ const claimAt = (claims: Claims, path: string): unknown =>
 /** Whether the ID token lacks a claim that `authorizeUser` needs. Some providers put only `sub` into the ID token. */
 export function needsUserInfo(
   claims: Claims,
-  { oidcUserClaim, oidcGroups, oidcGroupsClaim, oidcDomains }: Rules,
+  { oidcUserClaim, oidcGroups, oidcWriteGroups, oidcGroupsClaim, oidcDomains }: Rules,
 ): boolean {
   const usesEmail = oidcUserClaim === 'email' || oidcDomains.length > 0;
   const names = [
     oidcUserClaim,
     ...(usesEmail ? ['email', 'email_verified'] : []),
-    ...(oidcGroups.length > 0 ? [oidcGroupsClaim] : []),
+    ...(oidcGroups.length + oidcWriteGroups.length > 0 ? [oidcGroupsClaim] : []),
   ];
   return names.some((name) => claimAt(claims, name) === undefined);
 }
 
+export interface OidcUser {
+  readonly name: string;
+  /** Whether the user is in none of `oidc.write.groups`, and so may change nothing. */
+  readonly isViewer: boolean;
+}
+
 /**
- * Returns the user's name.
+ * Returns the user whom the claims describe.
  *
  * @throws ConsoleError 401 if the name claim is missing or unverified.
  * @throws ConsoleError 403 if the allowlists do not admit the user.
  */
-export function authorizeUser(claims: Claims, rules: Rules): string {
-  const { oidcUserClaim: claim, oidcUsers, oidcGroups, oidcGroupsClaim, oidcDomains } = rules;
+export function authorizeUser(claims: Claims, rules: Rules): OidcUser {
+  const { oidcUserClaim: claim, oidcUsers, oidcGroups, oidcWriteGroups, oidcGroupsClaim, oidcDomains } = rules;
   const user = claims[claim];
   if (typeof user !== 'string' || user === '')
     throw new ConsoleError(401, `The issuer has sent no claim ${claim}.`, 'Check oidc.user.claim and oidc.scope.');
@@ -38,6 +47,8 @@ export function authorizeUser(claims: Claims, rules: Rules): string {
     throw new ConsoleError(401, `The issuer has not verified the claim ${claim}.`, 'Verify it in your account there.');
 
   const groups = [claimAt(claims, oidcGroupsClaim)].flat();
+  const passes = (wanted: readonly string[]): boolean =>
+    wanted.length === 0 || wanted.some((group) => groups.includes(group));
   const domain =
     String(claims['email_verified']) === 'true' ? /@([^@]+)$/.exec(String(claims['email']))?.[1] : undefined;
   const isAllowed =
@@ -45,8 +56,8 @@ export function authorizeUser(claims: Claims, rules: Rules): string {
     // listener.
     user !== ANONYMOUS.name &&
     (oidcUsers.length === 0 || oidcUsers.includes(user)) &&
-    (oidcGroups.length === 0 || oidcGroups.some((group) => groups.includes(group))) &&
+    passes(oidcGroups) &&
     (oidcDomains.length === 0 || oidcDomains.some((one) => one.toLowerCase() === domain?.toLowerCase()));
-  if (isAllowed) return user;
+  if (isAllowed) return { name: user, isViewer: !passes(oidcWriteGroups) };
   throw new ConsoleError(403, `${user} may not use this console.`, 'Ask its administrators; see oidc.allowed.*.');
 }

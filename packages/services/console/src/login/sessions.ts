@@ -13,13 +13,18 @@ const MAX_SESSIONS = 10_000;
  */
 const MAX_SESSIONS_PER_USER = 20;
 
+export interface User extends Caller {
+  /** Whether the console is read-only for this user. */
+  readonly isViewer?: boolean;
+}
+
 export interface Login {
   readonly user: string;
   /**
    * Resolves with the user's identity and credentials, or with undefined if the login has ended, as when its token
    * cannot be refreshed.
    */
-  caller(): Promise<Caller | undefined>;
+  caller(): Promise<User | undefined>;
   /** Ends the login. Resolves with the identity provider's logout URL, if it has one. */
   end?(): Promise<string | undefined>;
 }
@@ -59,7 +64,7 @@ export class Sessions {
     return this.cookie(COOKIE, id, this.#settings.sessionMs);
   }
 
-  async callerOf(request: HttpRequest): Promise<Caller | undefined> {
+  async callerOf(request: HttpRequest): Promise<User | undefined> {
     const id = cookieOf(request, COOKIE) ?? '';
     const session = this.#sessions.get(id);
     const caller = session && session.endMs > this.#context.clock.nowMs() ? await session.login.caller() : undefined;

@@ -4,7 +4,7 @@
  */
 import { stackOf } from '@skarab/base';
 import type { SettingsOf } from '@skarab/config/settings';
-import { type Caller, HttpError, type HttpRequest, type HttpResponse } from '@skarab/http';
+import { HttpError, type HttpRequest, type HttpResponse } from '@skarab/http';
 import {
   checkParameters,
   type DeclaredRoute,
@@ -21,7 +21,7 @@ import type { AuditLog } from '../host/audit-log.ts';
 import type { Cluster } from '../host/cluster.ts';
 import type { ClusterView } from '../host/cluster-view.ts';
 import { ConsoleError, toConsoleError } from '../host/console-error.ts';
-import type { Sessions } from '../login/sessions.ts';
+import type { Sessions, User } from '../login/sessions.ts';
 import type { consoleSettings } from '../server/console-settings.ts';
 import { Jobs } from './jobs.ts';
 
@@ -92,7 +92,7 @@ export class Api {
   }
 
   /** Resolves with the request's user, or with undefined if the request has no valid session. */
-  async callerOf(request: HttpRequest): Promise<Caller | undefined> {
+  async callerOf(request: HttpRequest): Promise<User | undefined> {
     return this.dependencies.settings.login === 'NONE' ? request.caller : this.dependencies.sessions.callerOf(request);
   }
 
@@ -134,9 +134,18 @@ export class Api {
         `See clusters.${name}.read.only of the console.`,
       );
 
+    const who = { user: caller.principal.name, address: request.network, cluster: cluster.name };
+    if (isChange(request.method) && caller.isViewer) {
+      await audit.note({ ...who, action: route.summary!, target, details: 'not in oidc.write.groups' }, 'failed');
+      throw new ConsoleError(
+        403,
+        'This console is read-only for you.',
+        'Ask its administrators for one of the groups in oidc.write.groups.',
+      );
+    }
+
     checkParameters(route.query ?? {}, request.query);
     const view = cluster.viewOf(caller);
-    const who = { user: caller.principal.name, address: request.network, cluster: cluster.name };
 
     return {
       request,

@@ -74,9 +74,9 @@ export function consoleLogic(options: ConsoleOptions, context: ServiceContext): 
     throw new ConfigError('login.method', 'NONE', '', text);
   }
 
-  const { oidcIssuer, oidcUsers, oidcGroups, oidcDomains } = settings;
+  const { oidcIssuer, oidcUsers, oidcGroups, oidcWriteGroups, oidcDomains } = settings;
   const hasAllowlist = [oidcUsers, oidcGroups, oidcDomains].some(({ length }) => length > 0);
-  if (settings.login !== 'OIDC' && (hasAllowlist || oidcIssuer !== undefined))
+  if (settings.login !== 'OIDC' && (hasAllowlist || oidcWriteGroups.length > 0 || oidcIssuer !== undefined))
     throw withoutEffect('oidc.*', 'it needs login.method=OIDC');
 
   if (
