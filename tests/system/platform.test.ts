@@ -7,10 +7,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Visitor } from '@skarab/console/testing';
+import { eventually } from '../harness/eventually.ts';
 
 type Rows = { readonly rows: readonly Readonly<Record<string, unknown>>[] };
 
-test('dev --all --demo has a shop with a group that lags, and the console reaches each service', async (t) => {
+test('dev --all --demo has a shop with a group that lags, a connector and a DLQ, and the console reaches each service', async (t) => {
   using directory = mkdtempDisposableSync(join(tmpdir(), 'platform-'));
   // With a command, all ports are free ones.
   const command = ['--', process.execPath, '-e', 'console.log(process.env.CONSOLE_URL); process.stdin.resume()'];
@@ -33,6 +34,15 @@ test('dev --all --demo has a shop with a group that lags, and the console reache
         .filter(({ groupId }) => /^(emails|revenue|shipping)$/.test(String(groupId)))
         .map(({ kind, memberCount }) => `${kind} ${memberCount}`),
       ['share 1', 'streams 1', 'consumer 1'],
+    ),
+  );
+
+  await untilMatches('connectors/warehouse', /"tasks":\[\{"id":0,"state":"RUNNING"/);
+  await eventually(async () => (await visitor.search('orders-dead-letters', { text: 'out of stock' })).matched > 0);
+  await visitor.until<Rows>('topics', ({ rows }) =>
+    assert.deepEqual(
+      rows.map(({ name }) => name),
+      ['customers', 'orders', 'orders-dead-letters', 'revenue-by-product'],
     ),
   );
 
@@ -69,9 +79,9 @@ test('dev --all --demo has a shop with a group that lags, and the console reache
   await visitor.call('PUT', 'connectors/copy', {
     config: { ...config, file: join(directory.path, 'orders'), 'own.password': '[hidden]' },
   });
-  await untilMatches('connectors', /"tasks":\[\{"id":0,"state":"RUNNING"/);
+  await untilMatches('connectors?search=copy', /"tasks":\[\{"id":0,"state":"RUNNING"/);
   await visitor.call('POST', 'connectors/copy/pause');
-  await untilMatches('connectors', /"tasks":\[\{"id":0,"state":"PAUSED"/);
+  await untilMatches('connectors?search=copy', /"tasks":\[\{"id":0,"state":"PAUSED"/);
 
   await untilMatches('rebalance/proposal', /"replicaMoves":0.*"brokers":\[\{"id":1/);
   await untilMatches('rebalance', /"isRunning":false/);

@@ -53,7 +53,7 @@ const options = {
   'no-console': { help: 'Leave out the console.' },
   all: { help: `Also run these: ${PLATFORM.join(', ')}.` },
   demo: {
-    help: 'Run a small shop, with topics, a streams application and a group that lags. Its records are temporary unless --log-dir is given.',
+    help: 'Run a small shop, with topics, a streams application, a group that lags, a DLQ and, with Connect, a connector. Its records are temporary unless --log-dir is given.',
   },
   ...observabilityOptions,
   ...loggingOptions,
@@ -73,13 +73,18 @@ type Values = OptionValues<typeof options>;
 function servicesOf(values: Values, hasCommand: boolean): WantedService[] {
   const isSet = (option: string): boolean => Reflect.get(values, option) === true;
   const files = values['connect-files'];
+  const ofConnect = {
+    ...(files && { 'file.connectors.directory': files }),
+    // With the default of a minute, the demo's sink would seem to be stuck at its first record.
+    ...(values.demo && { 'offset.flush.interval.ms': '2000' }),
+  };
   return SERVICES.filter(({ name, isAlwaysInDev }) => {
     const isWanted = isSet(name) || (values.all && PLATFORM.includes(name)) || (isAlwaysInDev && !hasCommand);
     return isWanted && !isSet(`no-${name}`);
   }).map((definition) => ({
     definition,
     port: hasCommand ? 0 : definition.defaultPort,
-    properties: definition.name === 'connect' && files ? { 'file.connectors.directory': files } : {},
+    properties: definition.name === 'connect' ? ofConnect : {},
   }));
 }
 

@@ -1,11 +1,12 @@
 /**
  * The sample shop of `skarab dev --demo`. It uses the published libraries, as any application would. One of its
- * consumer groups lags, and it has a DLQ.
+ * consumer groups lags, and it has a DLQ. If Connect runs, a connector sends the orders to a warehouse.
  */
 import { type Logger, sleep, systemClock } from '@skarab/base';
 import { json, Kafka, type Producer, text } from '@skarab/client';
 import { avro, SchemaRegistry } from '@skarab/serde';
 import { long, startStreams, Topology, topic } from '@skarab/streams';
+import { connectWarehouse } from './demo-warehouse.ts';
 
 interface Order {
   readonly id: number;
@@ -24,6 +25,7 @@ const PAST_MS = 600_000;
 /** Limit the size of the topics, because the demo may run for days. */
 const CONFIGS = { 'retention.bytes': 20_000_000, 'segment.bytes': 10_000_000 };
 
+const DEAD_LETTERS = 'orders-dead-letters';
 const orders = topic('orders', { key: text, value: json<Order>() });
 const revenue = topic('revenue-by-product', { key: text, value: long });
 const pick = <Item>(items: readonly Item[]): Item => items[Math.floor(Math.random() * items.length)]!;
@@ -62,7 +64,7 @@ async function writePast(producer: Producer): Promise<number> {
   const [count, nowMs] = [PAST_MS / 500, Date.now()];
   const past = Array.from({ length: count }, (_, id) => newOrder(id, nowMs - PAST_MS + 500 * id));
   const failed = past.slice(0, 3).map(({ key, value, headers }) => ({
-    topic: 'orders-dead-letters',
+    topic: DEAD_LETTERS,
     key,
     value: JSON.stringify(value),
     headers: {
@@ -95,7 +97,7 @@ async function sumRevenue(kafka: Kafka, signal: AbortSignal): Promise<void> {
     applicationId: 'revenue',
     engine: 'memory',
     commitIntervalMs: 1000,
-    deadLetters: 'orders-dead-letters',
+    deadLetters: DEAD_LETTERS,
     signal,
   } as const;
   await (await startStreams(kafka, app, options)).closed;
@@ -125,14 +127,14 @@ async function sendEmails(kafka: Kafka, signal: AbortSignal): Promise<void> {
  */
 export async function startShop(
   bootstrapServers: string,
-  registryUrl: string | undefined,
+  { registryUrl, connectUrl }: { readonly registryUrl: string | undefined; readonly connectUrl: string | undefined },
   logger: Logger,
 ): Promise<() => Promise<void>> {
   const kafka = new Kafka({ bootstrapServers, clientId: 'shop' });
   await using admin = kafka.admin();
   await Promise.all([
     admin.ensureTopic({ name: orders.name, partitions: 3, configs: CONFIGS }),
-    admin.ensureTopic({ name: 'orders-dead-letters', partitions: 1 }),
+    admin.ensureTopic({ name: DEAD_LETTERS, partitions: 1, configs: CONFIGS }),
     ...['customers', revenue.name].map((name) =>
       admin.ensureTopic({ name, partitions: 1, configs: { 'cleanup.policy': 'compact' } }),
     ),
@@ -149,6 +151,7 @@ export async function startShop(
     consume(kafka, 'shipping', 0, signal),
     consume(kafka, 'invoicing', 400, signal),
     sendEmails(kafka, signal),
+    ...(connectUrl === undefined ? [] : [connectWarehouse(connectUrl, orders.name, DEAD_LETTERS, signal)]),
   ].map((part) =>
     part.catch(
       (error: Error) => signal.aborted || logger.warn({ error: error.message }, 'A part of the demo has ended'),

@@ -61,9 +61,9 @@ async function serve(node: RunningNode, options: DevRunOptions, context: Program
   let stopDemo: (() => Promise<void>) | undefined;
 
   try {
-    const registryUrl = services.find(({ definition }) => definition.name === 'schema-registry')?.service.url;
-    if (options.hasDemo)
-      stopDemo = await (await import('./demo-shop.ts')).startShop(bootstrapServers, registryUrl, logger);
+    const urlOf = (name: string) => services.find(({ definition }) => definition.name === name)?.service.url;
+    const urls = { registryUrl: urlOf('schema-registry'), connectUrl: urlOf('connect') };
+    if (options.hasDemo) stopDemo = await (await import('./demo-shop.ts')).startShop(bootstrapServers, urls, logger);
     if (command !== undefined) return await runCommand({ ...context, command, bootstrapServers, services });
     const where = isTemporary ? 'deleted on exit' : `stored in ${config.logDirs.join(', ')}`;
     context.stdout.write(welcome(bootstrapServers, where, services, programName(context.env), options.hasDemo));

@@ -1,0 +1,50 @@
+/** The demo's warehouse: an HTTP endpoint, and the sink connector that sends it the shop's orders. */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+
+const STRINGS = 'org.apache.kafka.connect.storage.StringConverter';
+/** The warehouse rejects one request in so many. The same order passes later, so a redrive of the DLQ succeeds. */
+const REJECTED_EVERY = 250;
+
+/**
+ * Runs until `signal` is aborted, and then deletes the connector, whose endpoint is gone.
+ *
+ * @throws Error if Connect rejects the connector.
+ */
+export async function connectWarehouse(
+  connectUrl: string,
+  topic: string,
+  deadLetters: string,
+  signal: AbortSignal,
+): Promise<void> {
+  let count = 0;
+  const server = createServer((request, response) => {
+    request.resume();
+    if (++count % REJECTED_EVERY === 0) response.writeHead(422).end('The product is out of stock');
+    else response.writeHead(204).end();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+
+  const url = `${connectUrl}/connectors/warehouse`;
+  const config = {
+    'connector.class': 'io.aiven.kafka.connect.http.HttpSinkConnector',
+    topics: topic,
+    'http.url': `http://127.0.0.1:${(server.address() as AddressInfo).port}/orders`,
+    'key.converter': STRINGS,
+    'value.converter': STRINGS,
+    'errors.tolerance': 'all',
+    'errors.deadletterqueue.topic.name': deadLetters,
+    'errors.deadletterqueue.context.headers.enable': 'true',
+  };
+
+  try {
+    const headers = { 'content-type': 'application/json' };
+    const response = await fetch(`${url}/config`, { method: 'PUT', headers, body: JSON.stringify(config) });
+    if (!response.ok) throw new Error(`Connect has rejected the connector warehouse: ${await response.text()}`);
+    if (!signal.aborted) await once(signal, 'abort');
+    await fetch(url, { method: 'DELETE' });
+  } finally {
+    server.close().closeAllConnections();
+  }
+}
