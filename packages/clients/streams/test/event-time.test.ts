@@ -263,3 +263,32 @@ test('shows the watermark and the stream times in the metrics', async (t) => {
   );
   await eventually(() => assert.deepEqual(times(), [10, 10, 11]));
 });
+
+test('joins with a foreign-key join as of each record, and names a lookup that depends on timing', async (t) => {
+  const { broker, start, untilLatest } = await sceneOf(t, { a: 2, b: 2, c: 2, d: 1, out: 1 });
+  const app = built((app) => {
+    const options = { name: 'j', foreignKey: String, value: text };
+    const prices = app.table(b).join(app.table(textTopic('c')), (_, price) => price, options);
+    app
+      .stream(a)
+      .join(prices, (order, price) => ({ key: order, value: price }))
+      .map((pair) => pair)
+      .to(out);
+    const other = app.stream(textTopic('d'));
+    other.join(other.groupBy(String, { key: text }).count({ name: 'own' }), String);
+  });
+  const write = (name: string, key: string, ...rows: [string, number][]) =>
+    broker.produce(
+      name,
+      rows.map(([value, timestamp]) => ({ key, value, timestamp })),
+    );
+  await write('c', 'tea', ['1', 0], ['2', 20]);
+  await write('c', 'rum', ['9', 0]);
+  await write('b', 'k', ['tea', 10], ['rum', 30]);
+  await write('a', 'k', ['first', 10], ['second', 25], ['third', 35]);
+
+  const { events } = await start(app);
+  await untilLatest('out', { first: '1', second: '2', third: '9' });
+  const warnings = events.filter(({ type }) => type === 'warning');
+  assert.deepEqual([warnings.length, warnings[0]!.message.includes('finds in own')], [1, true]);
+});

@@ -3,7 +3,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Random, seededRandom } from '@skarab/base';
 import { text } from '@skarab/client';
-import type { Table, Topology } from '../src/index.ts';
+import { withTimestamp } from '../src/core/formats/fields.ts';
+import type { ByteStore } from '../src/core/state/byte-store.ts';
+import type { TaskOffset } from '../src/core/task/task-ports.ts';
+import type { Stream, Table, Topology } from '../src/index.ts';
 import { RandomRun } from './model/random-run.ts';
 import { a, b, built, Host, out } from './task-host.ts';
 
@@ -17,7 +20,7 @@ function append(run: RandomRun, [topic, key, value, timestamp]: Row): void {
 
 /** Runs until all input is processed, and then for `idleRounds` times two hours. Returns the last values of `out`. */
 function finish(run: RandomRun, idleRounds = 0): Map<string, string> {
-  for (let count = 0; count < 1500; count++) run.step(true);
+  for (let count = 0; count < 1500; count++) run.step();
   run.settle();
   for (let round = 0; round < idleRounds; round++) {
     run.nowMs += 7_200_000;
@@ -92,7 +95,7 @@ for (const kind of ['join', 'leftJoin'] as const)
             : (['a', `k${random.int(20)}`, ['x1', 'x2', 'y', 'z', 'none', null, null][random.int(7)] ?? null] as const);
         append(run, [topic, key, value, time]);
         tables[topic].set(key, value);
-        for (let count = random.int(12); count > 0; count--) run.step(true);
+        for (let count = random.int(12); count > 0; count--) run.step();
       }
 
       const expected = [...tables.a].flatMap(([key, left]) => {
@@ -210,4 +213,153 @@ test('deletes the result of a foreign-key leftJoin although its row comes and go
   receive('a', 1, null);
   host.commit();
   assert.deepEqual(host.results(), [null]);
+});
+
+/** Joins the stream `a` with a table, and writes what each record has found under the record's value. */
+function lookUp<Value>(stream: Stream<string, string>, table: Table<string, Value>): void {
+  stream
+    .leftJoin(table, (id, found) => ({ key: id, value: String(found) }), { name: 'lookup', ...serdes })
+    .map((pair) => pair)
+    .to(out);
+}
+
+const countByValue = (app: Topology) => app.stream(b).groupBy(String, serdes).count({ name: 'n' });
+
+test('joins a live stream with all earlier updates of a quiet, regrouped aggregate', () =>
+  forSeeds(8, (random, seed) => {
+    const app = built((app) => lookUp(app.stream(a), countByValue(app)));
+    const run = new RandomRun(app.plan('app'), random, []);
+    const expected = new Map<string, string>();
+    for (let time = 1; time <= 20; time++) {
+      append(run, ['b', String(time), 'k', time]);
+      append(run, ['a', 'k', String(time), time]);
+      expected.set(String(time), String(time));
+      for (let count = random.int(200); count > 0; count--) run.step();
+    }
+    assert.deepEqual(finish(run), expected, seed);
+  }));
+
+test('keeps a sorted, regrouped table and a foreign-key join right if their input is out of order', () =>
+  forSeeds(8, (random, seed) => {
+    const app = built((app) => {
+      const joined = app
+        .table(b)
+        .join(app.table({ ...b, name: 'c' }), (_, right) => right, { name: 'j', foreignKey: String, value: text });
+      const counts = joined.groupBy((value) => ({ key: value, value }), serdes).count({ name: 'n' });
+      app.stream(a).leftJoin(counts, String);
+      counts.mapValues((count) => (count === 0 ? null : String(count))).to(out);
+    });
+    const run = new RandomRun(app.plan('app'), random, []);
+    const tables = { b: new Map<string, string | null>(), c: new Map<string, string | null>() };
+    for (let time = 0; time < 200; time++) {
+      const [topic, key, value] =
+        random.int(4) === 0
+          ? (['c', 'xyz'[random.int(3)]!, 'RST'[random.int(4)] ?? null] as const)
+          : (['b', `k${random.int(10)}`, 'xyz'[random.int(4)] ?? null] as const);
+      append(run, [topic, key, value, time + random.int(50)]);
+      tables[topic].set(key, value);
+      for (let count = random.int(30); count > 0; count--) run.step();
+    }
+
+    const found = [...tables.b.values()].flatMap((key) => tables.c.get(key ?? '') ?? []);
+    const expected = [...Map.groupBy(found, String)].map(([key, all]) => [key, String(all.length)] as const);
+    assert.deepEqual(finish(run), new Map(expected), seed);
+  }));
+
+/** Returns a task that has counted the update at offset 1, while that at offset 0 waits for the watermark. */
+function countOutOfOrder(withLookup: boolean, committed: TaskOffset[] = []) {
+  const app = built((app) => {
+    const counts = countByValue(app);
+    counts
+      .toStream()
+      .mapValues((_, key) => key)
+      .to(out);
+    if (withLookup) app.stream(a).leftJoin(counts, String);
+  });
+  const topic = 'app-n-repartition';
+  const host = new Host(app, {}, undefined, committed, 1);
+  const records = [30, 10].map((timestamp, offset) => {
+    const [keyBytes, valueBytes] = [Buffer.from(`at ${timestamp}`), Buffer.from('x')];
+    const headers = [{ key: '__streams.sort', value: withTimestamp('', timestamp) }];
+    return { offset, timestamp, keyBytes, valueBytes, headers };
+  });
+  for (const input of host.task.inputs) host.task.setPosition(input, 0, 0);
+  host.task.add(topic, records);
+  host.task.setUpstream(topic, { endOffset: 2, watermarkMs: 20, isCaughtUp: false, isIdle: false });
+  const offsetOf = () => host.commit().filter((each) => each.topic === topic);
+  return { host, results: host.run(), offsetOf };
+}
+
+test('processes each record of a sorted topic once, even if the next topology does not sort it', () => {
+  const { results, offsetOf } = countOutOfOrder(true);
+  const committed = offsetOf();
+  assert.deepEqual([results, committed[0]!.offset], [['at 10'], 0]);
+  assert.deepEqual(countOutOfOrder(true, committed).results, []);
+  assert.deepEqual(countOutOfOrder(false, committed).results, ['at 30']);
+});
+
+test('closes the gaps after its offsets before Java takes over, and passes no sort time on', () => {
+  const { host, offsetOf } = countOutOfOrder(true);
+  host.task.stopInput(true);
+  assert.ok(host.task.hasPendingWork);
+  host.task.process(0, 1000);
+  assert.deepEqual(host.sent.at(-1), { ...host.sent.at(-1), value: 'at 30', headers: [] });
+  assert.deepEqual([host.task.hasPendingWork, offsetOf()[0]!.offset], [false, 2]);
+});
+
+test('warns of the lookups that cannot be exact, and not once their remedy is applied', () => {
+  const reasonOf = (build: (app: Topology) => void) => built(build).plan('app').lookups.warnings.join();
+  const own = (stream: Stream<string, string>) =>
+    stream.leftJoin(stream.groupBy(String, serdes).count({ name: 'n' }), String);
+  assert.match(
+    reasonOf((app) => own(app.stream(a))),
+    /must go ahead/,
+  );
+  assert.equal(
+    reasonOf((app) => {
+      const stream = app
+        .stream(a)
+        .selectKey(String)
+        .repartition({ name: 'r', ...serdes });
+      stream.leftJoin(stream.groupByKey().count({ name: 'n' }), String);
+    }),
+    '',
+  );
+
+  const suppressed = (app: Topology) => app.table(b).suppress({ name: 's', until: 10 });
+  assert.match(
+    reasonOf((app) => app.stream(a).join(suppressed(app), String)),
+    /holds back/,
+  );
+  const copied = (app: Topology) => suppressed(app).toStream().repartition({ name: 'r' }).toTable({ name: 't' });
+  assert.equal(
+    reasonOf((app) => app.stream(a).join(copied(app), String)),
+    '',
+  );
+
+  const windows = (app: Topology, input: typeof a) =>
+    app.stream(input).groupByKey().windowedBy({ size: 10 }).count({ name: input.name, emit: 'final' });
+  assert.match(
+    reasonOf((app) => windows(app, a).toStream().join(windows(app, b), String)),
+    /windows keep no/,
+  );
+});
+
+test('gives older records the rows that Java has left, because it has kept no replaced values', () => {
+  const app = built((app) => lookUp(app.stream(a).selectKey(String), app.table(b)));
+  const stores = new Map<string, ByteStore>();
+  const topic = 'app-lookup-repartition';
+  const first = new Host(app, { maxIdleMs: -1, partitionIdleMs: 1000 }, stores, [], 1);
+  first.add(topic);
+  first.add('b', ['k', 'new', 50]);
+  first.run();
+  const committed = first.commit();
+
+  const joinAfter = (offsets: TaskOffset[]) => {
+    const host = new Host(app, { maxIdleMs: -1, partitionIdleMs: 1000 }, stores, offsets, 1);
+    host.add(topic, ['k', 'k', 10]);
+    return host.run();
+  };
+  assert.deepEqual(joinAfter(committed), ['null']);
+  assert.deepEqual(joinAfter(committed.map((each) => ({ ...each, offset: each.offset + 1 }))), ['new']);
 });

@@ -276,9 +276,11 @@ export function aggregateStream(
   );
   const { store } = aggregation;
   const name = graph.name(prefix);
-  return aggregation.table(
-    append(partitioned(grouping, store.name), name, aggregation.operator(definition.add, 0), 'nothing', [store]),
-  );
+  const flow = append(partitioned(grouping, store.name), name, aggregation.operator(definition.add, 0), 'nothing', [
+    store,
+  ]);
+  flow.node.emitsFinal = definition.options.emit === 'final';
+  return aggregation.table(flow);
 }
 
 export function cogroup(
@@ -337,6 +339,7 @@ export function aggregateTable(grouping: Grouping, definition: AggregationDefini
     const changes = changeSerde(value!);
     const topic = { name: `${grouping.name ?? store.name}-repartition`, isInternal: true };
     const writer = addSink(graph, sinkName, [node], { topic, key: key!, value: changes, usesInnerKey: false });
+    writer.carriesChanges = true;
     grouping.repartitioned = addInternalSource(graph, sourceName, writer, key!, changes);
   }
 

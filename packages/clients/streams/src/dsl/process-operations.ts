@@ -33,7 +33,8 @@ export function processFlow(
   const operator = processor({ stores, process: requireSyncFunction(process), keepsKey, timers });
   const name = options.name ?? flow.graph.name(keepsKey ? 'KSTREAM-PROCESSVALUES' : 'KSTREAM-PROCESSOR');
   const result = append(flow, name, operator, keepsKey ? 'value' : 'both', specsOf(stores));
-  result.node.usesEventTime = timers.some(({ by }) => by === 'stream-time');
+  const readsTable = Object.values(stores).some(({ isReadOnly, spec }) => isReadOnly && !spec.isGlobal);
+  result.node.usesEventTime = readsTable || timers.some(({ by }) => by === 'stream-time');
   result.node.readsTables = true;
   return result;
 }

@@ -146,6 +146,7 @@ function joinByForeignKey(
     'value',
     spec.left.stores,
   );
+  resolved.node.resolvesResponses = true;
 
   const flow = { ...resolved, value: options.value, sources: copartition(left, responses) };
   const name = nameOf('KTABLE-FK-JOIN-OUTPUT', 'result');
@@ -179,6 +180,7 @@ function addRequests(
     ...functions,
     left: left.valueGetter(),
     right: right.valueGetter(),
+    topic: topic.name,
     subscriptions: { name, layout: { kind: 'key-value' }, key: bytes, value: subscriptionSerde, changelog: {} },
     primaryKey: codecFor(own.key, `${topic.name}-pk`, true),
     foreignKey: codecFor(key, `${topic.name}-fk`, true),
@@ -187,6 +189,7 @@ function addRequests(
 
   const sender = graph.process(senderName, [left.node], subscribe(spec, left.isVersioned));
   const sink = addSink(graph, sinkName, [sender], { topic, key, value: subscriptionSerde, usesInnerKey: true });
+  sink.carriesChanges = true;
   const requests = addInternalSource(graph, sourceName, sink, key, subscriptionSerde);
   copartition(right, requests);
   return { spec, requests };
@@ -207,5 +210,6 @@ function addResponses(spec: ForeignKeyJoinSpec, requests: Flow, left: Flow, righ
   const partition = (response: unknown) => (response as Response).partition;
   const sinkName = nameOf('KTABLE-SINK', 'subscription-response-sink');
   const sink = addSink(graph, sinkName, responders, { topic, key: bytes, value, usesInnerKey: false, partition });
+  sink.carriesChanges = true;
   return addInternalSource(graph, nameOf('KTABLE-SOURCE', 'subscription-response-source'), sink, left.key!, value);
 }

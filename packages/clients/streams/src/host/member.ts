@@ -235,6 +235,7 @@ export class Member {
     keepAlive.start();
     config.signal?.addEventListener('abort', close);
     this.#addGauges();
+    for (const message of plan.lookups.warnings) this.dependencies.telemetry.warn('DEPENDS_ON_TIMING', message);
     void Promise.all([checkSinks(this.#cluster, plan, config, this.#ending.signal), this.globals.checkTopics()]).then(
       () => group.join(),
       (error: unknown) => this.loop.fail(error),

@@ -50,6 +50,8 @@ export type WarningCode =
   | 'CHANGELOG_RETENTION_TOO_SHORT'
   | 'WINDOWS_EXPIRED'
   | 'STREAM_TIME_LOST'
+  | 'DEPENDS_ON_TIMING'
+  | 'SORTED_RECORDS_LEFT'
   | 'TOMBSTONES_MISSED';
 
 /** Something that has happened in a running application. `message` is a sentence for a log. */

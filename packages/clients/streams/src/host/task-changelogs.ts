@@ -5,6 +5,7 @@ import { isForeignMetadata, type NamedTime } from '../core/formats/commit-metada
 import { findTimedTables, SavedTimes } from '../core/runtime/saved-times.ts';
 import type { Barrier } from '../core/task/stage-buffer.ts';
 import type { OutgoingRecord, TaskId, TaskOffset } from '../core/task/task-ports.ts';
+import { REPLACED_LAYOUT } from '../core/topology/store-plan.ts';
 import type { MemberDependencies } from './member-dependencies.ts';
 import type { RecordCollector, WrittenOffset } from './record-collector.ts';
 import { checkpointOf, type StoreState, type TaskState } from './task-state.ts';
@@ -72,7 +73,8 @@ export class TaskChangelogs {
         );
       checkpoint.lacksStart = false;
 
-      const hasWindows = renewal !== undefined && store.bytes.range('t', 'u', false, 1).length > 0;
+      const hasTimes = renewal !== undefined && store.plan.layout !== REPLACED_LAYOUT;
+      const hasWindows = hasTimes && store.bytes.range('t', 'u', false, 1).length > 0;
       if (hasWindows && text === undefined && committed.every(({ metadata }) => isForeignMetadata(metadata)))
         telemetry.warn(
           'STREAM_TIME_LOST',

@@ -105,7 +105,7 @@ export class TaskLoop {
     void new UpstreamWatcher(this.#dependencies, () => this.#runs).run(stopped.signal);
     try {
       while (!this.#isStopping) await this.#round().catch((error: unknown) => this.#recover(error));
-      await this.#drain(this.#runs).catch((error: unknown) => this.#recover(error));
+      await this.#finish().catch((error: unknown) => this.#recover(error));
     } finally {
       stopped.abort();
       this.#closeTasks(() => true);
@@ -166,12 +166,30 @@ export class TaskLoop {
     else await this.#idle(stateManager.cache.isFull ? [] : this.#runs, Math.min(commitInMs, limitMs));
   }
 
+  /** Commits for the last time. A member that leaves for good may be followed by Java, which cannot skip records. */
+  async #finish(): Promise<void> {
+    const { config, telemetry } = this.#dependencies;
+    const hasGaps = (): boolean => config.leaveGroup === 'always' && this.#runs.some((run) => run.hasGaps);
+    const hadGaps = hasGaps();
+    await this.#drain(this.#runs, config.leaveGroup === 'always');
+    if (hasGaps())
+      telemetry.warn(
+        'SORTED_RECORDS_LEFT',
+        'Java would process some table updates again: before you start it, run this application until it has no lag',
+      );
+    else if (hadGaps)
+      telemetry.warn(
+        'DEPENDS_ON_TIMING',
+        'table updates were applied ahead of their watermark, so that Java can take over; a stream may see them early',
+      );
+  }
+
   /** Lets tasks that are about to be closed finish the records that they have taken, and commits. */
-  async #drain(runs: readonly TaskRun[]): Promise<void> {
+  async #drain(runs: readonly TaskRun[], closesGaps = false): Promise<void> {
     const { clock } = this.#dependencies.context;
     const endMs = clock.monotonicMs() + DRAIN_MS;
     const isDone = (): boolean => !runs.some((run) => run.hasPendingWork);
-    for (const run of runs) run.stopInput();
+    for (const run of runs) run.stopInput(closesGaps);
 
     do {
       while (!isDone() && clock.monotonicMs() < endMs) {

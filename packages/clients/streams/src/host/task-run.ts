@@ -122,6 +122,10 @@ export class TaskRun {
     return this.#task.timedInputs;
   }
 
+  expectUpstream(): void {
+    this.#task.expectUpstream();
+  }
+
   /** Passes on the reports for `timedInputs`, by topic and partition. Undefined means that they cannot be obtained. */
   setUpstream(reports: ReadonlyMap<string, readonly UpstreamReport[]> | undefined): void {
     for (const topic of this.timedInputs) {
@@ -132,8 +136,12 @@ export class TaskRun {
     }
   }
 
-  stopInput(): void {
-    this.#task.stopInput();
+  stopInput(closesGaps: boolean): void {
+    this.#task.stopInput(closesGaps);
+  }
+
+  get hasGaps(): boolean {
+    return this.#task.hasGaps;
   }
 
   /**

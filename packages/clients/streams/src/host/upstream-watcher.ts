@@ -48,6 +48,7 @@ export class UpstreamWatcher {
     const runs = this.#runs().filter(({ timedInputs }) => timedInputs.length > 0);
     if (runs.length === 0) return;
     let reports: Map<string, UpstreamReport[]> | undefined;
+    for (const run of runs) run.expectUpstream();
 
     try {
       reports = await this.#fetchReports([...new Set(runs.flatMap(({ timedInputs }) => timedInputs))], signal);

@@ -76,13 +76,12 @@ async function runHere(
   restartEvery = Number.POSITIVE_INFINITY,
 ): Promise<string[]> {
   await using driver = new TestDriver(app, { cacheBytes });
-  const written = app
-    .plan('test')
-    .subtopologies.flatMap(({ sinkTopics, repartitionSinks, stores }) => [
-      ...sinkTopics,
-      ...repartitionSinks,
-      ...stores.flatMap(({ changelog }) => changelog ?? []),
-    ]);
+  const written = app.plan('test').subtopologies.flatMap(({ sinkTopics, repartitionSinks, stores }) => [
+    ...sinkTopics,
+    ...repartitionSinks,
+    // Java keeps no replaced values.
+    ...stores.flatMap(({ name, changelog }) => (name.endsWith('-replaced') ? [] : (changelog ?? []))),
+  ]);
   const hex = (field: Uint8Array | null) => (field === null ? '-' : Buffer.from(field).toString('hex'));
   const lines = [app.describe().replaceAll('\n', '|')];
 

@@ -23,8 +23,8 @@ function compare(name: string, actual: readonly string[], expected: readonly str
   return index < 0 ? undefined : `the ${name} has ${actual[index]} instead of ${expected[index]}`;
 }
 
-/** Returns what is wrong with the results of one seed. */
-function check(seed: number): string[] {
+/** Returns what is wrong with the results of one seed. `lookups` notes whether its lookups come without a warning. */
+function check(seed: number, lookups: boolean[]): string[] {
   const random = seededRandom(seed);
   const calls: (() => void)[] = [];
   // A real promise would make the whole run asynchronous, and many times slower.
@@ -33,8 +33,9 @@ function check(seed: number): string[] {
       // biome-ignore lint/suspicious/noThenProperty: this is a thenable on purpose
       then: (resolve: (value: number) => void) => calls.push(() => resolve(value)),
     }) as unknown as PromiseLike<number>;
-  const { app, inputs, expected, steps, hasLookup, survivesRestarts } = new RandomTopology(random, call);
-  const run = new RandomRun(app.plan('app'), random, calls);
+  const { app, inputs, expected, steps, hasLookup } = new RandomTopology(random, call);
+  const plan = app.plan('app');
+  const run = new RandomRun(plan, random, calls);
 
   // Either the application catches up, or the topics are written one after the other while it runs.
   const isLive = !hasLookup && random.int(2) === 0;
@@ -42,10 +43,10 @@ function check(seed: number): string[] {
     for (const { key, value, timestamp } of rows) {
       const bytes = value === null ? null : (long.serialize(value, CONTEXT) as Uint8Array);
       run.append({ topic, partition: undefined, partitionKey: undefined, key, value: bytes, headers: [], timestamp });
-      for (let count = isLive ? 4 : 0; count > 0; count--) run.step(survivesRestarts);
+      for (let count = isLive ? 4 : 0; count > 0; count--) run.step();
     }
 
-  for (let count = 0; count < 2000; count++) run.step(survivesRestarts);
+  for (let count = 0; count < 2000; count++) run.step();
   for (let hours = 0; hours < 3 * steps.length + 3; hours++) {
     run.settle();
     run.nowMs += hours < steps.length ? HOUR_MS : steps.length * HOUR_MS;
@@ -59,16 +60,21 @@ function check(seed: number): string[] {
         .map(({ key, value }) => [key, value]),
     ),
   );
+  const isExact = plan.lookups.warnings.length === 0;
+  if (hasLookup) lookups.push(isExact);
   const problems = [
-    run.events[0]?.message,
-    compare('stream', sorted(run.read('stream').map(decode)), sorted(expected.stream)),
-    compare('table', [...table].map(String).sort(), [...expected.table].map(String).sort()),
+    isExact && run.events[0]?.message,
+    ...run.findLagging().map((name) => `${name} is stalled`),
+    isExact && compare('stream', sorted(run.read('stream').map(decode)), sorted(expected.stream)),
+    isExact && compare('table', [...table].map(String).sort(), [...expected.table].map(String).sort()),
   ].filter(Boolean);
   return problems.length === 0 ? [] : [`seed ${seed} (${steps.join(' ')}): ${problems.join('; ')}`];
 }
 
 test('random topologies give the results of a batch model, whatever the partitions, caches, commits, calls and restarts', () => {
   const failures: string[] = [];
-  for (const seed of seeds(200, [32, 949])) failures.push(...check(seed));
+  const lookups: boolean[] = [];
+  for (const seed of seeds(200, [32, 949])) failures.push(...check(seed, lookups));
   assert.deepEqual(failures, []);
+  assert.ok(lookups.filter(Boolean).length >= 0.7 * lookups.length, 'most lookups are compared');
 });

@@ -21,6 +21,7 @@ interface Member {
   committed: readonly TaskOffset[];
   uncommitted: OutgoingRecord[];
   positions: Map<string, number>;
+  stores: Map<string, MemoryStore> | undefined;
 }
 
 const PARTITION_IDLE_MS = 60_000;
@@ -64,7 +65,18 @@ export class RandomRun {
     return this.#each((partition) => this.#log(topic, partition)).flat();
   }
 
-  step(mayRestart: boolean): void {
+  /** Returns the input partitions whose records are not all committed. */
+  findLagging(): string[] {
+    return this.#members.flatMap(({ id: { partition }, task, committed }) =>
+      task.inputs
+        .filter(
+          (topic) => (committed.find((each) => each.topic === topic)?.offset ?? 0) < this.#log(topic, partition).length,
+        )
+        .map((topic) => `${topic}-${partition}`),
+    );
+  }
+
+  step(): void {
     const random = this.#random;
     const member = this.#members[random.int(this.#members.length)]!;
     if (random.int(8) >= member.speed) return;
@@ -77,7 +89,7 @@ export class RandomRun {
     else if (choice < 75) this.#finishCalls(1 + random.int(10));
     else if (choice < 90) this.#commit(member);
     else if (choice < 98) this.#reportUpstream();
-    else if (mayRestart) this.#restart(member);
+    else this.#restart(member);
   }
 
   /** Runs all members until none has anything left to do at the current time. */
@@ -85,10 +97,11 @@ export class RandomRun {
     for (let isBusy = true; isBusy; ) {
       isBusy = this.#calls.length > 0;
       this.#finishCalls(this.#calls.length);
+      for (const member of this.#members)
+        for (const topic of member.task.inputs) this.#fetch(member, topic, Number.POSITIVE_INFINITY);
       this.#reportUpstream();
       for (const member of this.#members) {
         const { task } = member;
-        for (const topic of task.inputs) this.#fetch(member, topic, Number.POSITIVE_INFINITY);
         while (task.process(this.nowMs, 1000) > 0) isBusy = true;
         if (!task.needsCommit) continue;
         isBusy = true;
@@ -111,7 +124,9 @@ export class RandomRun {
     const restored = new Map(
       stores.map((plan) => {
         const bytes = new MemoryStore();
-        this.#log(plan.changelog!, id.partition).forEach(changelogApplier(plan, bytes));
+        // An abort does not empty a store without a changelog.
+        if (plan.changelog === undefined) return [plan.name, member.stores?.get(plan.name) ?? bytes];
+        this.#log(plan.changelog, id.partition).forEach(changelogApplier(plan, bytes));
         return [plan.name, bytes];
       }),
     );
@@ -128,6 +143,7 @@ export class RandomRun {
 
     member.task?.close();
     member.uncommitted = [];
+    member.stores = restored;
     member.positions = new Map(committed.map(({ topic, offset }) => [topic, offset]));
     member.task = new Task(this.#plan, id, committed, ports, { ...settings, partitionIdleMs: PARTITION_IDLE_MS });
   }
@@ -164,6 +180,7 @@ export class RandomRun {
           endOffset: this.#log(topic, id.partition).length,
         }));
     const { repartitions } = this.#upstream;
+    for (const { task } of this.#members) task.expectUpstream();
     for (const [topic, reports] of this.#upstream.update(this.nowMs, repartitions, partitionsOf))
       for (const { id, task } of this.#members)
         if (task.inputs.includes(topic)) task.setUpstream(topic, reports[id.partition]);

@@ -2,7 +2,7 @@
  * Builds a random topology together with its batch model. Each step is applied twice: to the DSL, and to the plain
  * array or map of all its input. The model knows nothing of partitions, caches, commits or the order of arrival.
  */
-import type { Random } from '@skarab/base';
+import { getOrInsert, type Random } from '@skarab/base';
 import { text } from '@skarab/client';
 import { long, type Stream, type Table, Topology, topic, type Windows } from '../../src/index.ts';
 
@@ -15,19 +15,22 @@ export interface Row<Value = number> {
 interface ModelStream {
   readonly dsl: Stream<string, number>;
   readonly rows: readonly Row[];
-  /** Whether the records are in the order of time, or a repartition has mixed them, or a join emits some later. */
-  readonly order: (typeof ORDERS)[number];
+  /** The input topics from which its records come. */
+  readonly origins: readonly string[];
 }
 
 interface ModelTable {
   readonly dsl: Table<string, number>;
-  readonly rows: ReadonlyMap<string, number>;
+  /** Returns the rows after all input up to and including this time. */
+  readonly at: (timeMs: number) => ReadonlyMap<string, number>;
+  readonly origins: readonly string[];
+  /** Whether it has a key-value store, which `process` can read. */
+  readonly isStored: boolean;
 }
 
-const ORDERS = ['kept', 'delayed', 'mixed'] as const;
-const worstOrder = (...all: ModelStream['order'][]) => ORDERS.findLast((order) => all.includes(order))!;
 const serdes = { key: text, value: long };
 const KEYS = [...'abcdef'];
+const END = Number.POSITIVE_INFINITY;
 export const HOUR_MS = 3_600_000;
 
 const mix = (left: number | null, right: number | null): number => ((left ?? 5) * 31 + (right ?? 7)) % 1009;
@@ -45,23 +48,25 @@ export class RandomTopology {
   readonly steps: string[] = [];
   /** Whether a stream looks up a table. The result is then defined only if the table's records are there in time. */
   hasLookup = false;
-  survivesRestarts = true;
   readonly #random: Random;
   readonly #call: (value: number) => PromiseLike<number>;
   /** The milliseconds in one unit of time. Large units exceed the margins that stores keep. */
   readonly #unitMs: number;
   readonly #streams: ModelStream[] = [];
   readonly #tables: ModelTable[] = [];
+  /** The streams that will look up the table that is being built. */
+  readonly #readers: ModelStream[] = [];
 
   /** `call` must resolve to its argument. */
   constructor(random: Random, call: (value: number) => PromiseLike<number>) {
     this.#random = random;
     this.#call = call;
     this.#unitMs = this.#pick([1, 1000]);
-    const [stream, table] = [this.#stream(1 + random.int(4)), this.#table(random.int(4))];
+    const stream = this.#stream(1 + random.int(4));
+    const table = random.int(8) === 0 ? this.#joinWindows() : this.#table(random.int(4));
     stream.dsl.to(topic('stream', serdes));
     table.dsl.to(topic('table', serdes));
-    this.expected = { stream: stream.rows, table: table.rows };
+    this.expected = { stream: stream.rows, table: table.at(END) };
   }
 
   #pick<T>(choices: readonly T[]): T {
@@ -78,33 +83,40 @@ export class RandomTopology {
     return { grace: this.#pick([0, 0, 3]) * this.#unitMs, closeIdleAfter: this.steps.length * HOUR_MS };
   }
 
-  #input(hasTombstones: boolean) {
+  #input(hasTombstones: boolean, leastStep = 0) {
     const name = this.#name('input');
     const rows: Row<number | null>[] = [];
     const pace = this.#pick([4, 12]);
-    for (let time = 100; time < 300; time += this.#random.int(pace)) {
+    for (let time = 100; time < 300; time += leastStep + this.#random.int(pace)) {
       const value = hasTombstones && this.#random.int(6) === 0 ? null : this.#random.int(1000);
       rows.push({ key: this.#pick(KEYS), value, timestamp: time * this.#unitMs });
     }
     this.inputs.set(name, rows);
-    return { source: topic(name, serdes), rows };
+    return { source: topic(name, serdes), rows, origins: [name] };
+  }
+
+  /** A record that both updates a table and looks it up has no result that follows from timestamps alone. */
+  #reusable<T extends ModelStream | ModelTable>(all: readonly T[]): T[] {
+    const taken = this.#readers.flatMap(({ origins }) => origins);
+    return all.filter(({ origins }) => !origins.some((input) => taken.includes(input)));
   }
 
   #stream(depth: number): ModelStream {
-    if (depth === 0 && this.#streams.length > 0 && this.#random.int(3) === 0) return this.#pick(this.#streams);
+    const earlier = this.#reusable(this.#streams);
+    if (depth === 0 && earlier.length > 0 && this.#random.int(3) === 0) return this.#pick(earlier);
     const stream = depth === 0 ? this.#source() : this.#streamStep(this.#stream(depth - 1), depth - 1);
     if (stream.rows.length < 300) this.#streams.push(stream);
     return stream;
   }
 
   #source(): ModelStream {
-    const { source, rows } = this.#input(false);
-    return { dsl: this.app.stream(source), rows: rows as Row[], order: 'kept' };
+    const { source, rows, origins } = this.#input(false);
+    return { dsl: this.app.stream(source), rows: rows as Row[], origins };
   }
 
   #streamStep(stream: ModelStream, depth: number): ModelStream {
-    const { dsl, rows, order } = stream;
-    const step = this.#pick(['filter', 'async', 'async', 'rekey', 'rekey', 'merge', 'join', 'window', 'lookup']);
+    const { dsl, rows, origins } = stream;
+    const step = this.#pick('filter async async rekey rekey merge join window lookup lookup'.split(' '));
     if (step === 'join' && rows.length < 300) return this.#join(stream, this.#stream(this.#random.int(depth + 1)));
     if (step === 'window') return this.#window(stream);
     if (step === 'lookup') return this.#lookup(stream);
@@ -116,12 +128,12 @@ export class RandomTopology {
       return {
         dsl: dsl.selectKey(keyFor).repartition({ name, ...serdes }),
         rows: rows.map((row) => ({ ...row, key: keyFor(row.value) })),
-        order: 'mixed',
+        origins,
       };
-    if (step !== 'merge') return { dsl: dsl.filter(isKept), rows: rows.filter((row) => isKept(row.value)), order };
+    if (step !== 'merge') return { dsl: dsl.filter(isKept), rows: rows.filter((row) => isKept(row.value)), origins };
 
     const other = this.#stream(this.#random.int(depth + 1));
-    return { dsl: dsl.merge(other.dsl), rows: [...rows, ...other.rows], order: worstOrder(order, other.order) };
+    return { dsl: dsl.merge(other.dsl), rows: [...rows, ...other.rows], origins: [...origins, ...other.origins] };
   }
 
   #join(left: ModelStream, right: ModelStream): ModelStream {
@@ -148,7 +160,7 @@ export class RandomTopology {
     });
     for (const b of kind === 'outerJoin' ? right.rows : [])
       if (!left.rows.some((a) => matches(a, b))) rows.push({ ...b, value: mix(null, b.value) });
-    return { dsl, rows, order: worstOrder(kind === 'join' ? 'kept' : 'delayed', left.order, right.order) };
+    return { dsl, rows, origins: [...left.origins, ...right.origins] };
   }
 
   #window(stream: ModelStream): ModelStream {
@@ -171,82 +183,158 @@ export class RandomTopology {
     const rows = [...Map.groupBy(stream.rows, ({ key }) => key)].flatMap(([key, all]) =>
       splitIntoWindows(kind, size, all).map((some) => ({ key, value: sum(some), timestamp: some.at(-1)!.timestamp })),
     );
-    return { dsl, rows, order: 'mixed' };
+    return { dsl, rows, origins: stream.origins };
   }
 
   #lookup(stream: ModelStream): ModelStream {
-    const { source, rows: updates } = this.#input(true);
-    // Behind a repartition, a table without a history keeps its earlier values only in memory.
-    const isVersioned = stream.order === 'delayed' || this.#random.int(2) === 0;
-    this.survivesRestarts &&= isVersioned || stream.order === 'kept';
-    const table = this.app.table(source, isVersioned ? { history: 5 * this.#unitMs } : {});
-    const valueAt = ({ key, timestamp }: Row) =>
-      updates.findLast((update) => update.key === key && update.timestamp <= timestamp)?.value ?? null;
+    this.#readers.push(stream);
+    const table = this.#table(this.#random.int(3));
+    this.#readers.pop();
+    const name = this.#name('lookup');
+    const read = this.#pick(table.isStored ? ['join', 'join', 'get', 'entries'] : ['join']);
+    const dsl =
+      read === 'join'
+        ? stream.dsl.leftJoin(table.dsl, mix, { name })
+        : stream.dsl.processValues({ rows: table.dsl.store }, (value, { key, rows }) => [
+            mix(value, (read === 'get' ? rows.get(key) : new Map(rows.entries()).get(key)) ?? null),
+          ]);
+
     this.hasLookup = true;
     return {
-      ...stream,
-      dsl: stream.dsl.leftJoin(table, mix, { name: this.#name('lookup') }),
-      rows: stream.rows.map((row) => ({ ...row, value: mix(row.value, valueAt(row)) })),
+      dsl,
+      rows: stream.rows.map((row) => ({ ...row, value: mix(row.value, table.at(row.timestamp).get(row.key) ?? null) })),
+      origins: [...stream.origins, ...table.origins],
     };
   }
 
   #table(depth: number): ModelTable {
-    if (depth === 0 && this.#tables.length > 0 && this.#random.int(2) === 0) return this.#pick(this.#tables);
-    const table = depth === 0 ? this.#firstTable() : this.#tableStep(this.#table(depth - 1), depth - 1);
+    const earlier = this.#reusable(this.#tables);
+    if (depth === 0 && earlier.length > 0 && this.#random.int(2) === 0) return this.#pick(earlier);
+    const built = depth === 0 ? this.#firstTable() : this.#tableStep(this.#table(depth - 1), depth - 1);
+    const versions = new Map<number, ReadonlyMap<string, number>>();
+    const table = { ...built, at: (timeMs: number) => getOrInsert(versions, timeMs, () => built.at(timeMs)) };
     this.#tables.push(table);
     return table;
   }
 
   #firstTable(): ModelTable {
-    if (this.#random.int(3) === 0) {
-      const { dsl, rows } = this.#stream(this.#random.int(2));
-      return {
-        dsl: dsl.groupByKey(serdes).reduce(add, { name: this.#name('reduce') }),
-        rows: new Map([...Map.groupBy(rows, ({ key }) => key)].map(([key, all]) => [key, sum(all)])),
-      };
+    // Only a lookup gives the updates from different partitions an order.
+    const kind = this.#pick(['input', 'input', 'reduce', this.#readers.length > 0 ? 'rekeyed' : 'input']);
+    if (kind === 'input') return this.#inputTable();
+    if (kind === 'reduce') {
+      const { dsl, rows, origins } = this.#stream(this.#random.int(2));
+      const at = (timeMs: number) =>
+        new Map([...Map.groupBy(upTo(rows, timeMs), ({ key }) => key)].map(([key, all]) => [key, sum(all)]));
+      return { dsl: dsl.groupByKey(serdes).reduce(add, { name: this.#name(kind) }), at, origins, isStored: true };
     }
 
-    const { source, rows } = this.#input(true);
-    const dsl = this.app.table(source);
+    // Two updates of a key from different partitions need different timestamps to have an order.
+    const { source, rows, origins } = this.#input(false, 1);
+    const history = this.#history();
+    const rekeyed = rows.map((row) => ({ ...row, key: keyFor(row.value!) }));
+    const dsl = this.app
+      .stream(source)
+      .selectKey(keyFor)
+      .toTable({ name: this.#name(kind), ...serdes, history });
+    return { dsl, at: (timeMs) => latest(rekeyed, timeMs), origins, isStored: history === undefined };
+  }
+
+  #history(): number | undefined {
+    return this.#pick([undefined, undefined, 5 * this.#unitMs]);
+  }
+
+  #inputTable(): ModelTable {
+    const { source, rows, origins } = this.#input(true);
+    const history = this.#history();
+    const dsl = this.app.table(source, { history });
     // A call on a side branch makes the table run ahead of the steps that join it.
     if (this.#random.int(4) === 0)
       dsl.toStream().mapAsync((value) => this.#call(value ?? 0), { name: this.#name('async'), timeout: '1000d' });
-    return { dsl, rows: withoutNulls(new Map(rows.map(({ key, value }) => [key, value]))) };
+    return { dsl, at: (timeMs) => latest(rows, timeMs), origins, isStored: history === undefined };
   }
 
-  #tableStep({ dsl, rows }: ModelTable, depth: number): ModelTable {
-    const step = this.#pick(['filter', 'join', 'leftJoin', 'outerJoin', 'foreign', 'regroup', 'regroup'] as const);
+  #tableStep({ dsl, at, origins }: ModelTable, depth: number): ModelTable {
+    const step = this.#pick('filter join leftJoin outerJoin foreign foreign regroup regroup'.split(' '));
     const name = this.#name(`table-${step}`);
-    const options = this.#random.int(4) === 0 ? { name, value: long } : { value: long };
-    if (step === 'filter')
-      return { dsl: dsl.filter(isKept, options), rows: new Map([...rows].filter(([, value]) => isKept(value))) };
+    const isStored = this.#random.int(3) === 0;
+    const options = isStored ? { name, value: long } : { value: long };
+    if (step === 'filter') {
+      const kept = (timeMs: number) => new Map([...at(timeMs)].filter(([, value]) => isKept(value)));
+      return { dsl: dsl.filter(isKept, options), at: kept, origins, isStored };
+    }
 
     if (step === 'regroup') {
-      const groups = Map.groupBy(rows.values(), keyFor);
       // The offset keeps the sum of a group with rows above 0, so that the filter removes exactly the empty groups.
       const regrouped = dsl
         .groupBy((value) => ({ key: keyFor(value), value: value + 1 }), serdes)
         .reduce({ name, add, subtract: (total, value) => total - value })
         .filter((total) => total !== 0);
-      return { dsl: regrouped, rows: new Map([...groups].map(([key, all]) => [key, all.reduce(add, all.length)])) };
+      const sums = (timeMs: number) =>
+        new Map([...Map.groupBy(at(timeMs).values(), keyFor)].map(([key, all]) => [key, all.reduce(add, all.length)]));
+      return { dsl: regrouped, at: sums, origins, isStored: false };
     }
 
     const other = this.#table(this.#random.int(depth + 1));
-    if (step === 'foreign')
-      return {
-        dsl: dsl.leftJoin(other.dsl, mix, { name, foreignKey: keyFor, value: long }),
-        rows: new Map([...rows].map(([key, value]) => [key, mix(value, other.rows.get(keyFor(value)) ?? null)])),
-      };
-
-    const exists = (key: string): boolean =>
-      step === 'outerJoin'
-        ? rows.has(key) || other.rows.has(key)
-        : rows.has(key) && (step !== 'join' || other.rows.has(key));
+    const isForeign = step === 'foreign';
+    const kind = (isForeign ? this.#pick(['join', 'leftJoin']) : step) as 'join' | 'leftJoin' | 'outerJoin';
+    const joined = (timeMs: number) =>
+      joinRows(kind, at(timeMs), other.at(timeMs), (key, value) => (isForeign ? keyFor(value!) : key));
     return {
-      dsl: dsl[step as 'outerJoin'](other.dsl, mix, options),
-      rows: new Map(KEYS.filter(exists).map((key) => [key, mix(rows.get(key) ?? null, other.rows.get(key) ?? null)])),
+      dsl: isForeign
+        ? dsl[kind as 'leftJoin'](other.dsl, mix, { name, foreignKey: keyFor, value: long })
+        : dsl[kind as 'outerJoin'](other.dsl, mix, options),
+      at: joined,
+      origins: [...origins, ...other.origins],
+      isStored: isForeign || isStored,
     };
   }
+
+  /** Joins the windows of two streams as tables. Only the last value of each window is defined. */
+  #joinWindows(): Pick<ModelTable, 'dsl' | 'at'> {
+    const size = 20 * this.#unitMs;
+    const [kind, emit] = [
+      this.#pick(['join', 'leftJoin', 'outerJoin'] as const),
+      this.#pick(['updates', 'final'] as const),
+    ];
+    const streams = [this.#stream(this.#random.int(2)), this.#stream(this.#random.int(2))];
+    const windows = { size, ...this.#closing() };
+    const [left, right] = streams.map(({ dsl, rows }) => {
+      const groups = Map.groupBy(rows, ({ key, timestamp }) => `${key}@${timestamp - (timestamp % size)}`);
+      return {
+        dsl: dsl
+          .groupByKey(serdes)
+          .windowedBy(windows)
+          .reduce(add, { name: this.#name(`windows-${emit}`), emit }),
+        rows: new Map([...groups].map(([key, all]) => [key, sum(all)])),
+      };
+    });
+
+    const dsl = left!.dsl[kind as 'outerJoin'](right!.dsl, mix)
+      .toStream()
+      .selectKey((_, { key, start }) => `${key}@${start}`)
+      .toTable({ name: this.#name(`windows-${kind}`), ...serdes });
+    return { dsl, at: () => joinRows(kind, left!.rows, right!.rows, (key) => key) };
+  }
+}
+
+const upTo = <Value>(rows: readonly Row<Value>[], timeMs: number) => rows.filter((row) => row.timestamp <= timeMs);
+
+function latest(rows: readonly Row<number | null>[], timeMs: number): Map<string, number> {
+  return withoutNulls(new Map(upTo(rows, timeMs).map(({ key, value }) => [key, value])));
+}
+
+function joinRows(
+  kind: 'join' | 'leftJoin' | 'outerJoin',
+  left: ReadonlyMap<string, number>,
+  right: ReadonlyMap<string, number>,
+  otherKeyOf: (key: string, value: number | undefined) => string,
+): Map<string, number> {
+  const rows = new Map<string, number>();
+  for (const key of [...left.keys(), ...(kind === 'outerJoin' ? right.keys() : [])]) {
+    const other = right.get(otherKeyOf(key, left.get(key)));
+    if (other !== undefined || kind !== 'join') rows.set(key, mix(left.get(key) ?? null, other ?? null));
+  }
+  return rows;
 }
 
 export function withoutNulls(rows: ReadonlyMap<string, number | null>): Map<string, number> {

@@ -20,8 +20,15 @@ export interface CommitMetadata {
   readonly times: readonly NamedTime[];
 }
 
+export interface LastCommit {
+  readonly timeMs: number;
+  readonly isForeign: boolean;
+}
+
 /** The name of the entry that holds the watermark of the offset's partition. */
 export const WATERMARK = '#watermark';
+/** The name of the entry that repeats the offset. It shows whether Java, which keeps all entries, has gone on since. */
+export const OWN_OFFSET = '#offset';
 
 const NONE: CommitMetadata = { partitionTimeMs: -1, times: [] };
 
@@ -67,6 +74,15 @@ function writeList(partitionTimeMs: number, times: CommitMetadata['times']): Fie
   if (times.length > 0) writer.integer(times.length, 4);
   for (const [name, timeMs] of times) writer.sized(name).integer(timeMs, 8);
   return writer;
+}
+
+/** Returns the highest partition time of a task's offsets, and whether any was committed without `OWN_OFFSET`. */
+export function describeCommit(offsets: readonly { offset: number; metadata: string }[]): LastCommit {
+  const all = offsets.map(({ offset, metadata }) => ({ offset, ...readCommitMetadata(metadata) }));
+  return {
+    timeMs: Math.max(-1, ...all.map(({ partitionTimeMs }) => partitionTimeMs)),
+    isForeign: all.some(({ offset, times }) => findTime(new Map(times), OWN_OFFSET) !== offset),
+  };
 }
 
 /** Whether another program, such as an offset reset tool, has committed the offset. */

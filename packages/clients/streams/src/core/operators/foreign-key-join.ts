@@ -4,6 +4,9 @@
  * Each row of the left table sends a subscription to the task that owns its foreign key. That task responds with the
  * right table's value, at once and after each later change. Both messages carry a hash of the left value, so the left
  * side can discard a response that belongs to an older value.
+ *
+ * If a stream looks the result up, it needs every intermediate result, too. Both topics are then sorted by time, and a
+ * response is joined with the left value as of its timestamp.
  */
 import { Buffer } from 'node:buffer';
 import { bytesOf, bytesOfKey, int32Key, keyAfterPrefix, toByteKey } from '../formats/fields.ts';
@@ -19,6 +22,7 @@ import { createRecord, type StreamRecord } from '../task/stream-record.ts';
 import type { TaskContext } from '../task/task-context.ts';
 import type { StoreSpec } from '../topology/store-plan.ts';
 import { afterCaches } from './after-caches.ts';
+import { keepPastValues } from './past-values.ts';
 import type { Mapper } from './stateless.ts';
 import type { Joiner } from './stream-join.ts';
 import type { ValueGetterSupplier } from './value-getter.ts';
@@ -29,6 +33,8 @@ export interface ForeignKeyJoinSpec {
   readonly foreignKeyOf: Mapper;
   readonly left: ValueGetterSupplier;
   readonly right: ValueGetterSupplier;
+  /** The topic of the subscriptions. */
+  readonly topic: string;
   readonly subscriptions: StoreSpec;
   readonly primaryKey: (task: TaskContext) => Codec;
   readonly foreignKey: (task: TaskContext) => Codec;
@@ -42,6 +48,7 @@ export function subscribe(spec: ForeignKeyJoinSpec, isVersioned: boolean): Opera
   return (node) => {
     const { task } = node;
     const [primaryKeys, foreignKeys, values] = [spec.primaryKey(task), spec.foreignKey(task), spec.leftValue(task)];
+    const needsResponse = spec.isLeft || task.isSorted(spec.topic);
 
     return (record) => {
       const { key, value, old } = record;
@@ -64,7 +71,7 @@ export function subscribe(spec: ForeignKeyJoinSpec, isVersioned: boolean): Opera
 
       const hasMoved = was !== null && (is === null || foreignKeys.encodeKey(was) !== foreignKeys.encodeKey(is));
       if (hasMoved) send(was, Instruction.delete);
-      send(is, spec.isLeft || hasMoved ? Instruction.respondAlways : Instruction.respondIfFound);
+      send(is, needsResponse || hasMoved ? Instruction.respondAlways : Instruction.respondIfFound);
     };
   };
 }
@@ -146,22 +153,35 @@ export function resolveResponse(spec: ForeignKeyJoinSpec, requestSink: Operator)
     const isHashOf = (bytes: Uint8Array | undefined, hash: Uint8Array) =>
       bytes !== undefined && Buffer.compare(murmur3(bytes), hash) === 0;
     const [primaryKeys, sendRequest] = [spec.primaryKey(node.task), requestSink(node)];
+    const isSorted = node.task.isSorted(spec.topic);
+    if (isSorted) keepPastValues(node, spec.left.stores, node.name);
+    const highest = isSorted ? node.task.time(`${spec.subscriptions.name}#resolved`) : undefined;
+
+    // A response that is out of order gets the latest value, because its result could otherwise replace a later one.
+    const findLeft = ({ key, timestamp }: StreamRecord) => {
+      if (highest === undefined || timestamp < highest.ms) return lookUp(key);
+      highest.ms = timestamp;
+      return lookUp(key, timestamp);
+    };
 
     // A computed table has no stored bytes. If its serde now writes other bytes, for example with a new schema ID, no
     // response would ever match again. So the row subscribes again, unless its hash differs every time.
     const subscribeAgain = ({ key, timestamp, headers }: StreamRecord, value: unknown): void => {
       const hash = murmur3(bytesOf(values.encode(value)));
       const foreignKey = spec.foreignKeyOf(value, key) ?? null;
-      if (foreignKey === null || !isHashOf(bytesOf(values.encode(lookUp(key)!.value)), hash)) return;
+      const latest = lookUp(key);
+      if (foreignKey === null || latest === undefined || !isHashOf(bytesOf(values.encode(latest.value)), hash)) return;
       const primaryKey = bytesOf(primaryKeys.encode(key));
       const { partition } = node.task;
       const subscription: Subscription = { instruction: Instruction.respondAlways, hash, primaryKey, partition };
-      sendRequest(createRecord(foreignKey, subscription, timestamp, headers));
+      sendRequest(
+        createRecord(foreignKey, subscription, isSorted ? Math.max(timestamp, latest.timestamp) : timestamp, headers),
+      );
     };
 
     return afterCaches(node, (record) => {
       const { hash, value } = record.value as Response;
-      const left = lookUp(record.key);
+      const left = findLeft(record);
 
       // After a migration from Java, a subscription has the hash of the bytes that Java wrote. Our serde may serialize
       // the same value differently. So compare the hash with both the stored bytes and our own serialization.
@@ -171,7 +191,7 @@ export function resolveResponse(spec: ForeignKeyJoinSpec, requestSink: Operator)
           : isHashOf(left.bytes, hash) || isHashOf(bytesOf(values.encode(left.value)), hash);
 
       // In an inner join, an update without a match gets no response, so an outdated retraction may be the last one.
-      const retracts = !isCurrent && !spec.isLeft && value === null;
+      const retracts = !isCurrent && !spec.isLeft && !isSorted && value === null;
       if (retracts && (left === undefined || (spec.foreignKeyOf(left.value, record.key) ?? null) === null))
         return node.forward(createRecord(record.key, null, record.timestamp, record.headers));
       if (!isCurrent && left !== undefined && (retracts || left.bytes === undefined))

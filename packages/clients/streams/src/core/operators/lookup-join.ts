@@ -2,12 +2,11 @@
 import { readBuffered, writeBuffered } from '../formats/buffered-record.ts';
 import { bytesOf, bytesOfKey, int32Key, timeAt, timeKey } from '../formats/fields.ts';
 import { DueEntries } from '../state/due-entries.ts';
-import { KeyValueStore } from '../state/key-value-store.ts';
-import { ReplacedValues } from '../state/replaced-values.ts';
 import type { EventTime } from '../task/event-time.ts';
 import type { Operator, ProcessorNode } from '../task/processor-node.ts';
 import { createRecord, type RecordHandler, storedContext } from '../task/stream-record.ts';
 import type { StoreSpec } from '../topology/store-plan.ts';
+import { keepPastValues } from './past-values.ts';
 import type { Mapper } from './stateless.ts';
 import type { Joiner } from './stream-join.ts';
 import type { ValueGetterSupplier } from './value-getter.ts';
@@ -39,20 +38,12 @@ export function lookupJoin({ valueGetter, joiner, isLeft, keyOf, grace }: Lookup
       if (found !== undefined || isLeft)
         node.forward(createRecord(key, joiner(value, found?.value ?? null, key) ?? null, timestamp, record.headers));
     };
-    const { task } = node;
-    const isTimed = ({ layout, isGlobal }: StoreSpec): boolean =>
-      layout.kind === 'versioned' || (layout.kind === 'key-value' && !isGlobal && task.hasTimedInputs);
-    const stores = valueGetter.stores.filter(isTimed).map((spec) => task.store(spec));
-    if (stores.length === 0) return join;
+    const time = keepPastValues(node, valueGetter.stores, grace?.store.name ?? node.name);
+    if (grace === undefined) return join;
 
-    // The table keeps its earlier values for records that are still on their way.
-    const time = node.eventTime(`${grace?.store.name ?? node.name}#0`);
     const buffer = { limitMs: Number.POSITIVE_INFINITY };
-    for (const store of stores) {
-      store.users.push(time, buffer);
-      if (store instanceof KeyValueStore) store.replaced ??= new ReplacedValues();
-    }
-    return grace === undefined ? join : delayed(node, grace, time, buffer, join);
+    for (const spec of valueGetter.stores) node.task.store(spec).users.push(buffer);
+    return delayed(node, grace, time!, buffer, join);
   };
 }
 

@@ -16,6 +16,7 @@ import { createRecord, NO_HEADERS, type StreamRecord } from '../task/stream-reco
 import type { TaskContext, Timer } from '../task/task-context.ts';
 import type { Header } from '../task/task-ports.ts';
 import type { StoreSpec } from '../topology/store-plan.ts';
+import { keepPastValues } from './past-values.ts';
 import { type Pair, requireIterable, requireKeyValue } from './stateless.ts';
 
 interface Result extends Pair {
@@ -49,10 +50,17 @@ export function processor(spec: ProcessorSpec): Operator {
       Object.entries(spec.stores).map(([alias, store]) => [
         alias,
         store.isReadOnly
-          ? createReader(task.store(store.spec), () => task.streamTimeMs)
+          ? createReader(
+              task.store(store.spec),
+              () => task.streamTimeMs,
+              () => current.timestamp,
+            )
           : createWriter(node, store.spec, current),
       ]),
     );
+
+    const tables = Object.values(spec.stores).flatMap((store) => (store.isReadOnly ? [store.spec] : []));
+    keepPastValues(node, tables, node.name);
 
     const createContext = ({ key, timestamp, headers }: StreamRecord): object => {
       current.timestamp = timestamp;

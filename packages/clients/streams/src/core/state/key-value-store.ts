@@ -2,7 +2,7 @@ import { sizeOfHeaders, timestampOf, withoutTimestamp, withTimestamp } from '../
 import type { Header } from '../task/task-ports.ts';
 import type { ByteEntry, ByteKey } from './byte-store.ts';
 import type { ReplacedValues } from './replaced-values.ts';
-import { PAGE_LENGTH, StateStore, type TableStore, type WriteOutcome } from './state-store.ts';
+import { PAGE_LENGTH, StateStore, scan, type TableStore, type WriteOutcome } from './state-store.ts';
 
 /**
  * A store with one timestamped value per key. With a TTL, an incremental sweep cycles through the keys to find expired
@@ -10,7 +10,7 @@ import { PAGE_LENGTH, StateStore, type TableStore, type WriteOutcome } from './s
  */
 export class KeyValueStore extends StateStore implements TableStore {
   readonly ttlMs = this.plan.layout.kind === 'key-value' ? this.plan.layout.ttlMs : undefined;
-  /** Set if a stream looks the table up behind a repartition. */
+  /** Set if a stream that is out of order looks the table up. */
   replaced: ReplacedValues | undefined;
   #cursor: ByteKey = '';
   #addedSinceSweep = 0;
@@ -30,9 +30,31 @@ export class KeyValueStore extends StateStore implements TableStore {
    * updates after `asOfMs` as far as `replaced` has the earlier values.
    */
   readLive(id: ByteKey, streamTimeMs: number, asOfMs?: number): Uint8Array | undefined {
-    const later = asOfMs === undefined ? undefined : this.replaced?.findAfter(id, asOfMs);
-    const timestamped = later === undefined ? this.bytes.get(id) : later.before;
+    const timestamped = this.#asOf(id, this.bytes.get(id), asOfMs);
     return timestamped === undefined || this.hasExpired(timestamped, streamTimeMs) ? undefined : timestamped;
+  }
+
+  /** Returns the entries of a range. Like `readLive`, it leaves out the updates after `asOfMs`. */
+  *scan(from: ByteKey, to: ByteKey | undefined, reverse: boolean, asOfMs?: number): Generator<ByteEntry> {
+    const changed = asOfMs === undefined ? undefined : this.replaced?.findKeys(asOfMs);
+    // The next of these keys is at the end.
+    const deleted = [...(changed ?? [])]
+      .filter((id) => id >= from && (to === undefined || id < to) && this.bytes.get(id) === undefined)
+      .sort((a, b) => (a < b === reverse ? -1 : 1));
+    const entryOf = (id: ByteKey, latest?: Uint8Array): ByteEntry[] => {
+      const timestamped = this.#asOf(id, latest, asOfMs);
+      return timestamped === undefined ? [] : [[id, timestamped]];
+    };
+
+    for (const [id, latest] of scan(this.bytes, from, to, reverse)) {
+      while (deleted.length > 0 && deleted.at(-1)! > id === reverse) yield* entryOf(deleted.pop()!);
+      yield* entryOf(id, latest);
+    }
+    for (const id of deleted.reverse()) yield* entryOf(id);
+  }
+
+  #asOf(id: ByteKey, latest: Uint8Array | undefined, asOfMs: number | undefined): Uint8Array | undefined {
+    return asOfMs === undefined || this.replaced === undefined ? latest : this.replaced.find(id, asOfMs, latest);
   }
 
   hasExpired(timestamped: Uint8Array, streamTimeMs: number): boolean {
@@ -40,12 +62,8 @@ export class KeyValueStore extends StateStore implements TableStore {
   }
 
   write(id: ByteKey, timestamped: Uint8Array | null, timestamp: number, isNew: boolean): WriteOutcome {
-    const { replaced } = this;
-    const limitMs = replaced === undefined ? timestamp : this.limited(timestamp);
-    const before = limitMs < timestamp ? this.bytes.get(id) : undefined;
+    this.replaced?.add(id, timestamp, this.bytes);
     this.bytes.put(id, timestamped);
-    if (limitMs < timestamp) replaced!.add(id, timestamp, before);
-    replaced?.expire(limitMs);
     if (this.ttlMs === undefined || timestamped === null) return 'latest';
     if (isNew) this.#addedSinceSweep++;
     this.#oldestMs = Math.min(this.#oldestMs, timestamp);

@@ -37,7 +37,7 @@ export class StateStore {
    */
   checkSize: (size: number) => void = () => undefined;
   /** The times of the operators that use the store. Retention is counted back from the lowest of them at most. */
-  readonly users: { readonly limitMs: number }[] = [];
+  users: { readonly limitMs: number }[] = [];
 
   constructor(plan: StorePlan, bytes: ByteStore, send: ChangelogWriter = () => undefined) {
     this.plan = plan;
@@ -59,7 +59,7 @@ export class StateStore {
   refresh(): void {}
 
   /** Returns `timeMs`, but at most the limit of the store's users. */
-  protected limited(timeMs: number): number {
+  limited(timeMs: number): number {
     let limitMs = timeMs;
     for (const user of this.users) limitMs = Math.min(limitMs, user.limitMs);
     return limitMs;

@@ -4,7 +4,7 @@ import type { StorePlan } from '../topology/store-plan.ts';
 import type { ByteStore } from './byte-store.ts';
 import { KeyValueStore } from './key-value-store.ts';
 import { openStore } from './open-store.ts';
-import { type StateStore, scan } from './state-store.ts';
+import type { StateStore } from './state-store.ts';
 import type { KeyValueReader, VersionedReader, WindowReader } from './store-types.ts';
 import { VersionedStore } from './versioned-store.ts';
 import { WindowStore } from './window-store.ts';
@@ -24,11 +24,14 @@ export function storeReader(plan: StorePlan, bytes: ByteStore): AnyReader {
   return createReader(openStore(plan, bytes), () => -1);
 }
 
-/** Returns the reader that matches the kind of store: key-value, versioned or windowed. */
-export function createReader(store: StateStore, streamTimeMs: () => number): AnyReader {
+/**
+ * Returns the reader that matches the kind of store: key-value, versioned or windowed. A key-value reader leaves out
+ * the updates after `asOfMs`, if the store keeps its replaced values.
+ */
+export function createReader(store: StateStore, streamTimeMs: () => number, asOfMs?: () => number): AnyReader {
   if (store instanceof KeyValueStore)
     return {
-      ...keyValueReader(store, streamTimeMs),
+      ...keyValueReader(store, streamTimeMs, asOfMs),
       windows: (key, from = 0, to = Number.POSITIVE_INFINITY) => findWindows(store, key, from, to),
     };
   if (store instanceof VersionedStore) return versionedReader(store);
@@ -36,10 +39,14 @@ export function createReader(store: StateStore, streamTimeMs: () => number): Any
   throw new TypeError(`the store ${store.plan.name} is a buffer, which cannot be queried`);
 }
 
-export function keyValueReader(store: KeyValueStore, streamTimeMs: () => number): KeyValueReader<unknown, unknown> {
+export function keyValueReader(
+  store: KeyValueStore,
+  streamTimeMs: () => number,
+  asOfMs?: () => number,
+): KeyValueReader<unknown, unknown> {
   return {
     get(key) {
-      const timestamped = store.readLive(store.idOf(key), streamTimeMs());
+      const timestamped = store.readLive(store.idOf(key), streamTimeMs(), asOfMs?.());
       return timestamped && store.value.decodeTimestamped(timestamped);
     },
     *entries({ from, to, prefix, reverse = false } = {}) {
@@ -48,7 +55,7 @@ export function keyValueReader(store: KeyValueStore, streamTimeMs: () => number)
       const [high] = [keyAfterPrefix(start), to === undefined ? undefined : `${store.idOf(to)}\0`].sort();
       const first = [low, start].sort()[1]!;
       if (high !== undefined && high <= first) return;
-      for (const [id, timestamped] of scan(store.bytes, first, high, reverse))
+      for (const [id, timestamped] of store.scan(first, high, reverse, asOfMs?.()))
         if (!store.hasExpired(timestamped, streamTimeMs()))
           yield [store.keyOf(id), store.value.decodeTimestamped(timestamped)];
     },

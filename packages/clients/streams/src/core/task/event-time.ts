@@ -30,8 +30,10 @@ export interface Progress {
   readonly nowMs: number;
   /** The watermark of each input topic. */
   readonly watermarks: ReadonlyMap<string, number>;
-  /** Whether no record is left in any input, nor in the tasks that write to them. */
-  readonly isCaughtUp: boolean;
+  /** Likewise, but an idle input is also assumed to have come as far as the tables that are only looked up. */
+  readonly assumed: ReadonlyMap<string, number>;
+  /** The input topics in which no record is left, nor in the tasks that write to them. */
+  readonly caughtUp: ReadonlySet<string>;
   /** The oldest timestamp that each operator holds back. An operator adds its entry when this has passed it. */
   readonly holds: Map<EventTime, number>;
 }
@@ -60,6 +62,8 @@ export class EventTime {
   idleMs: number | undefined;
   /** Called when the time has advanced without a record. */
   onAdvanced: (() => void) | undefined;
+  /** Called at each advance of the watermarks. */
+  onProgress: ((progress: Progress) => void) | undefined;
   /** An operator that emits records later sets this. It returns a lower bound on their timestamps, or Infinity. */
   findOldestHeld: (() => number) | undefined;
   /** The wall-clock time at which the time advances because the operator is idle. */
@@ -155,6 +159,7 @@ export class EventTime {
     const { topics, followsWatermark } = this.lineage;
     const inputMs = Math.min(...topics.map((topic) => progress.watermarks.get(topic)!));
     this.#watermarkMs = Math.max(this.#watermarkMs, Math.min(inputMs, this.findHeldUpstream(progress)));
+    this.onProgress?.(progress);
 
     const beforeMs = this.#time.ms;
     this.raise(followsWatermark ? this.#watermarkMs : Math.min(this.#ahead.ms, this.#watermarkMs));
@@ -171,7 +176,7 @@ export class EventTime {
    * The time by the wall clock. It trails by `idleMs`, so that the next records are not late. While the inputs still
    * have records, which a filter may keep from this operator, it does not pass the watermark.
    */
-  #idleTime({ nowMs, isCaughtUp, holds }: Progress): number {
+  #idleTime({ nowMs, caughtUp, holds }: Progress): number {
     if (this.#idle === undefined) return -1;
     const elapsedMs = Math.floor(nowMs - this.#idle.sinceMs) - this.idleMs!;
     if (elapsedMs <= 0) return -1;
@@ -179,6 +184,8 @@ export class EventTime {
     const limits = this.lineage.times
       .filter(({ idleMs, ms }) => idleMs !== undefined && ms >= 0)
       .map((time) => holds.get(time) ?? time.ms);
+    // Other inputs do not count, because they may be waiting for this operator's results.
+    const isCaughtUp = this.lineage.topics.every((topic) => caughtUp.has(topic));
     return Math.min(this.#idle.startMs + elapsedMs, isCaughtUp ? NEVER : this.#watermarkMs, ...limits);
   }
 }

@@ -1,14 +1,18 @@
 /** Creates the stages of a task, and initializes and connects their processors. */
 import { getOrInsert } from '@skarab/base';
-import { findTime, isCloseTime, readCommitMetadata } from '../formats/commit-metadata.ts';
+import { describeCommit, findTime, isCloseTime, readCommitMetadata } from '../formats/commit-metadata.ts';
 import { StagedStore } from '../state/staged-store.ts';
-import { fullNameOf, type GraphNode } from '../topology/graph-node.ts';
-import { type TimedRepartition, topicsOf, withAncestors } from '../topology/lineage.ts';
+import { withAncestors } from '../topology/dependencies.ts';
+import { fullNameOf, type GraphNode, type TopicRef } from '../topology/graph-node.ts';
+import { type TimedRepartition, topicsOf } from '../topology/lineage.ts';
+import { holdsRecords, type LookupPlan } from '../topology/lookups.ts';
 import type { Plan } from '../topology/plan.ts';
 import { assignStages } from '../topology/stages.ts';
+import { sortedNameOf } from '../topology/store-plan.ts';
 import type { EventTime } from './event-time.ts';
 import { ProcessorNode } from './processor-node.ts';
 import { RecordQueue } from './record-queue.ts';
+import { sortingPorts } from './sort-times.ts';
 import { StageBuffer } from './stage-buffer.ts';
 import type { RecordHandler } from './stream-record.ts';
 import { TaskContext } from './task-context.ts';
@@ -18,7 +22,7 @@ import { UnconfirmedWrites } from './unconfirmed-writes.ts';
 export interface OpenedStages {
   /** The context of each stage. Each but the first has the buffer before it as its `inbox`. */
   readonly contexts: readonly TaskContext[];
-  /** Table queues come first, so they win ties between equal timestamps. */
+  /** The queues of tables come first, so they win ties between equal timestamps. */
   readonly queues: readonly RecordQueue[];
 }
 
@@ -40,7 +44,8 @@ export function openStages(
     times.set(name, isCloseTime(name) ? Math.max(findTime(times, name) ?? -1, timeMs) : timeMs);
 
   const contexts: TaskContext[] = [];
-  const { applicationId, globalStores } = plan;
+  const { applicationId, globalStores, lookups } = plan;
+  const sorted = settings.isSequential || settings.maxIdleMs < 0 ? [] : [...lookups.sorted];
   const hasTimedInputs = repartitions.some(({ topic }) => topicsOf(nodes, applicationId).includes(topic));
   const task = {
     ...id,
@@ -50,25 +55,33 @@ export function openStages(
     settings,
     hasTimedInputs,
     unconfirmed: new UnconfirmedWrites(),
+    lastCommit: describeCommit(committed),
+    sortedTopics: sorted.map(({ source }) => source!.topics[0]!.name),
+    trailed: new Map(nodes.map((node) => [node.name, lookups.trailing.get(node) ?? []])),
+    users: new Map(),
   };
+  const lastPorts = sortingPorts(ports, findSortedSinks(nodes, sorted, applicationId), () => contexts.at(-1)!);
+
   for (let count = Math.max(...stages.values()); count >= 0; count--) {
     const [next] = contexts;
-    const context = new TaskContext(task, next === undefined ? ports : deferredPorts(next));
+    const context = new TaskContext(task, next === undefined ? lastPorts : deferredPorts(next));
     context.next = next;
     if (next !== undefined) next.inbox = new StageBuffer(context);
     contexts.unshift(context);
   }
 
   const children = new Map<GraphNode, RecordHandler[]>();
-  const queues: RecordQueue[] = [];
+  const queues = new Map<GraphNode, RecordQueue[]>();
   for (const node of nodes.toReversed()) {
     const stage = stages.get(node)!;
     const processor = new ProcessorNode(node.name, contexts[stage]!, children.get(node) ?? []);
     const { source, operator } = node;
-    if (source !== undefined)
-      queues.unshift(
-        ...source.topics.map((topic) => new RecordQueue(fullNameOf(topic, applicationId), source, processor)),
-      );
+    const openQueue = (topic: TopicRef): RecordQueue => {
+      // The buffer is no part of the task's state, so its writes need not pass through the stages.
+      const buffer = sorted.includes(node) ? contexts[0]!.guard(ports.store(sortedNameOf(topic))) : undefined;
+      return new RecordQueue(fullNameOf(topic, applicationId), source!, processor, buffer);
+    };
+    if (source !== undefined) queues.set(node, source.topics.map(openQueue));
     if (operator === undefined) continue;
 
     // The handler of a `mapAsync` node starts the call, which happens one stage before the node gets the result.
@@ -79,10 +92,31 @@ export function openStages(
     }
   }
 
-  return {
-    contexts,
-    queues: queues.sort((a, b) => Number(b.source.role === 'table') - Number(a.source.role === 'table')),
-  };
+  return { contexts, queues: orderQueues(queues, lookups) };
+}
+
+/** Returns the sorted topics that `nodes` write, and whether their records have an order to keep. */
+function findSortedSinks(nodes: readonly GraphNode[], sorted: readonly GraphNode[], applicationId: string) {
+  const topics = new Map<string, { keepsOrder: boolean }>();
+  for (const {
+    topics: [topic],
+    writer,
+  } of sorted.map(({ source }) => source!))
+    if (nodes.includes(writer!))
+      topics.set(fullNameOf(topic!, applicationId), { keepsOrder: ![...withAncestors([writer!])].some(holdsRecords) });
+  return topics;
+}
+
+/** Tells each queue which others it waits for, and returns them in the order in which they win ties. */
+function orderQueues(queues: ReadonlyMap<GraphNode, readonly RecordQueue[]>, { awaited, ranks }: LookupPlan) {
+  for (const [node, own] of queues) {
+    const others = (awaited.get(node) ?? []).flatMap((each) => queues.get(each)!);
+    for (const queue of own) queue.awaited = others.filter(({ sorted }) => sorted !== undefined);
+  }
+  const rankOf = (node: GraphNode) => 2 * (ranks.get(node) ?? 0) + Number(node.source!.role !== 'table');
+  // The processors were initialized in reverse order.
+  const sources = [...queues.keys()].reverse().sort((a, b) => rankOf(a) - rankOf(b));
+  return sources.flatMap((node) => queues.get(node)!);
 }
 
 function deferTo(receive: RecordHandler, { inbox }: TaskContext): RecordHandler {
@@ -108,15 +142,11 @@ function deferredPorts(next: TaskContext): TaskPorts {
   };
 }
 
-/**
- * Tells each operator's time what lies upstream of it. `repartitions` are those that have watermarks. With
- * `hasLeadingTables`, tables run ahead of the streams that read them, and must keep their history for those.
- */
+/** Tells each operator's time what lies upstream of it. `repartitions` are those that have watermarks. */
 export function connectEventTimes(
   nodes: readonly GraphNode[],
   contexts: readonly TaskContext[],
   repartitions: readonly TimedRepartition[],
-  hasLeadingTables: boolean,
 ): void {
   const { applicationId, settings } = contexts[0]!;
   const all = contexts.flatMap(({ eventTimes }) => eventTimes);
@@ -129,14 +159,13 @@ export function connectEventTimes(
     const times = all.filter((other) => other !== time && nodesOf(other).some((node) => ancestors.has(node)));
     const isRepartitioned = repartitions.some(({ topic }) => topics.includes(topic));
     const isOutOfOrder = isRepartitioned || times.some(({ findOldestHeld }) => findOldestHeld !== undefined);
-    const trailsTables = hasLeadingTables && nodesOf(time).some(({ readsTables }) => readsTables);
     const mayStarve = topics.length > 1 && settings.partitionIdleMs > 0;
     const holdsBackOthers = time.findOldestHeld !== undefined && nodesOf(time).some((node) => beforeSinks.has(node));
 
     time.connect({
       topics,
       times,
-      waits: isOutOfOrder || trailsTables || time.alwaysWaits ? 'always' : mayStarve ? 'if-starved' : 'never',
+      waits: isOutOfOrder || time.alwaysWaits ? 'always' : mayStarve ? 'if-starved' : 'never',
       followsWatermark: isRepartitioned && holdsBackOthers,
     });
   }

@@ -1,9 +1,13 @@
 import type { HeaderSource, Serde, SerdeContext } from '@skarab/client';
 import type { SerdeTraits } from '../formats/serdes.ts';
+import type { ByteStore } from '../state/byte-store.ts';
 import type { Source } from '../topology/graph-node.ts';
+import { FetchedRecords } from './fetched-records.ts';
 import { createInputKeyCheck, type KeyCheck } from './input-key-check.ts';
 import { MAX_STEP_MS, PartitionTime, RECORDS_TO_PASS_CLOCK } from './partition-time.ts';
 import type { ProcessorNode } from './processor-node.ts';
+import { SortBuffer, SortMark } from './sort-buffer.ts';
+import { withoutSortTime } from './sort-times.ts';
 import { createRecord, NO_HEADERS, type RecordContext, type StreamRecord } from './stream-record.ts';
 import type { TaskContext } from './task-context.ts';
 import type { Header, InputRecord } from './task-ports.ts';
@@ -25,16 +29,17 @@ export class RecordQueue implements HeaderSource {
   readonly #keyContext: SerdeContext;
   readonly #valueContext: SerdeContext;
   readonly #checkKey: KeyCheck | undefined;
-  readonly #batches: (readonly InputRecord[])[] = [];
-  #index = 0;
   #head: StreamRecord | undefined;
   #recordContext: RecordContext | undefined;
   #headers = NO_HEADERS;
   /** The last record for which the serdes were asked to load schemas. */
   #prepared: InputRecord | undefined;
-  length = 0;
-  /** The offset after the last record that was added, or -1 if it is unknown. */
-  position = -1;
+  readonly fetched: FetchedRecords = new FetchedRecords();
+  /** Set for an internal topic that is sorted by time. Its fetched records pass through this buffer. */
+  readonly sorted: SortBuffer | undefined;
+  readonly mark: SortMark;
+  /** The sorted queues that must have passed a record's time before it is taken from this queue. */
+  awaited: readonly RecordQueue[] = [];
   lag: number | undefined;
   /** The highest timestamp processed from this queue. */
   timeMs = -1;
@@ -47,8 +52,10 @@ export class RecordQueue implements HeaderSource {
    */
   emptySinceMs: number | undefined;
 
-  constructor(topic: string, source: Source, node: ProcessorNode) {
+  constructor(topic: string, source: Source, node: ProcessorNode, buffer: ByteStore | undefined) {
     this.topic = topic;
+    this.mark = new SortMark(topic);
+    this.sorted = buffer && new SortBuffer(buffer, this.fetched, this.mark);
     this.source = source;
     this.#node = node;
     this.#keyContext = { topic, isKey: true };
@@ -56,9 +63,29 @@ export class RecordQueue implements HeaderSource {
     this.#checkKey = createInputKeyCheck(node.task, topic, source);
   }
 
-  /** The offset of the first record that is not processed. */
+  /** The number of records that are fetched and not processed. */
+  get length(): number {
+    return this.fetched.length + (this.sorted?.length ?? 0);
+  }
+
+  /** The offset before which all records are processed. */
   get nextOffset(): number {
-    return this.#batches[0]?.[this.#index]?.offset ?? this.position;
+    return this.sorted?.firstOffset ?? this.fetched.nextOffset;
+  }
+
+  /** Whether records after `nextOffset` may be processed, so that the offset needs its `mark`. */
+  get hasGaps(): boolean {
+    return this.fetched.nextOffset < this.mark.endOffset || this.sorted?.firstOffset !== undefined;
+  }
+
+  /** The record that `peek` deserializes. */
+  get first(): InputRecord | undefined {
+    return this.sorted === undefined || this.sorted.hasLate ? this.fetched.first : this.sorted.first;
+  }
+
+  /** The time before which a repartition topic has no more records. */
+  get watermarkMs(): number {
+    return Math.min(this.upstream!.ms, this.sorted?.firstMs ?? Number.POSITIVE_INFINITY);
   }
 
   /** The partition time. A jump counts unconfirmed only if no record is known to follow it. */
@@ -70,9 +97,10 @@ export class RecordQueue implements HeaderSource {
 
   add(records: readonly InputRecord[]): void {
     if (records.length === 0) return;
-    this.#batches.push(records);
-    this.length += records.length;
-    this.position = Math.max(this.position, records.at(-1)!.offset + 1);
+    const { fetched, mark } = this;
+    mark.checkPosition(records[0]!.offset);
+    fetched.add(mark.filter(records));
+    fetched.position = Math.max(fetched.position, records.at(-1)!.offset + 1);
     this.emptySinceMs = undefined;
   }
 
@@ -86,9 +114,9 @@ export class RecordQueue implements HeaderSource {
    */
   peek(): StreamRecord | undefined {
     if (this.#head !== undefined) return this.#head;
-    const inputRecord = this.#batches[0]![this.#index]!;
+    const inputRecord = this.first!;
     const { task, name } = this.#node;
-    const { headers } = inputRecord;
+    const headers = this.source.role === 'internal' ? withoutSortTime(inputRecord.headers) : inputRecord.headers;
     this.#headers = headers.length === 0 ? NO_HEADERS : headers;
     if (this.#needsLoading(inputRecord)) return undefined;
     task.recordContext = this.#recordContext = { topic: this.topic, offset: inputRecord.offset, record: inputRecord };
@@ -132,11 +160,9 @@ export class RecordQueue implements HeaderSource {
 
   #remove(): void {
     this.#head = undefined;
-    this.length--;
     this.#node.task.isDirty = true;
-    if (++this.#index < this.#batches[0]!.length) return;
-    this.#batches.shift();
-    this.#index = 0;
+    if (this.sorted === undefined || this.sorted.hasLate) this.fetched.removeFirst();
+    else this.sorted.removeFirst();
   }
 
   #needsLoading(inputRecord: InputRecord): boolean {

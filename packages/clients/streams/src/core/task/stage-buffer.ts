@@ -60,6 +60,8 @@ interface InputPosition {
   /** The offset of the first record that is not processed, or -1 if it is unknown. */
   readonly offset: number;
   readonly timeMs: number;
+  /** The entries of the input's `SortMark`, if records after `offset` may be processed. */
+  readonly mark: Barrier['times'] | undefined;
 }
 
 /** A point at which a stage and the stages before it can be committed. */

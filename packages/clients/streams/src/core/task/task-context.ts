@@ -1,12 +1,14 @@
 import { getOrInsert } from '@skarab/base';
 import type { Serde } from '@skarab/client';
-import { findTime } from '../formats/commit-metadata.ts';
+import { findTime, type LastCommit } from '../formats/commit-metadata.ts';
 import { fieldOfKey } from '../formats/fields.ts';
 import type { ByteStore } from '../state/byte-store.ts';
+import { KeyValueStore } from '../state/key-value-store.ts';
 import { openStore } from '../state/open-store.ts';
+import { ReplacedValues } from '../state/replaced-values.ts';
 import type { ChangelogWriter, StateStore } from '../state/state-store.ts';
 import { messageOf, StreamsError } from '../streams-error.ts';
-import type { StorePlan, StoreSpec } from '../topology/store-plan.ts';
+import { replacedNameOf, type StorePlan, type StoreSpec } from '../topology/store-plan.ts';
 import { type CommittedTime, EventTime } from './event-time.ts';
 import { buildDlqRecords, checkDecision, describeFailure, describeInput, handlerOf, toBytes } from './failures.ts';
 import { checkStoredKeys } from './key-checks.ts';
@@ -39,6 +41,12 @@ interface TaskDescription {
   readonly settings: TaskSettings;
   readonly hasTimedInputs: boolean;
   readonly unconfirmed: UnconfirmedWrites;
+  readonly lastCommit: LastCommit;
+  readonly sortedTopics: readonly string[];
+  /** By the name of a node, the tables that can be ahead of its records. */
+  readonly trailed: ReadonlyMap<string, readonly StoreSpec[]>;
+  /** The users of each store. A stage must keep what the later stages still need. */
+  readonly users: Map<string, StateStore['users']>;
 }
 
 /** Does one page of a long-running job, and returns true if more work remains. */
@@ -112,6 +120,10 @@ export class TaskContext {
     return this.hasTimedInputs ? this.streamTimeMs : Number.POSITIVE_INFINITY;
   }
 
+  get lastCommit(): LastCommit {
+    return this.#description.lastCommit;
+  }
+
   /** Whether a failed record can be skipped, so that its bytes must be kept until its results are written. */
   get keepsInputs(): boolean {
     return this.settings.deadLetters !== undefined || this.settings.onError !== undefined;
@@ -123,7 +135,7 @@ export class TaskContext {
   }
 
   /** Returns a state store, and opens it on first use. `S` must be the class that matches the store's layout. */
-  store<S extends StateStore>({ name, isGlobal = false }: StoreSpec): S {
+  store<S extends StateStore>({ name, isGlobal = false }: Pick<StoreSpec, 'name' | 'isGlobal'>): S {
     return getOrInsert(this.#stores, name, () => {
       const plan = this.#description.stores.find((each) => each.name === name)!;
       this.prepare(plan.key, plan.serdeTopic, true, 'write');
@@ -135,10 +147,22 @@ export class TaskContext {
       const checkSize = changelog && ((size: number) => this.limits.checkSize(plan.changelog!, size));
       const store = openStore(plan, this.guard(bytes, checkSize), changelog);
       if (checkSize !== undefined) store.checkSize = checkSize;
+      store.users = getOrInsert(this.#description.users, name, () => []);
+      if (store instanceof KeyValueStore) store.replaced = this.#openReplaced(name);
       const mismatch = checkStoredKeys(store);
       if (mismatch !== undefined) this.failFatally(mismatch);
       return store;
     }) as S;
+  }
+
+  /** Returns the stores of the tables that can be ahead of a node's records. */
+  findTrailedStores(node: string): readonly StoreSpec[] {
+    return this.#description.trailed.get(node) ?? [];
+  }
+
+  /** Whether the readers of an internal topic sort it by time. `topic` lacks the application ID. */
+  isSorted(topic: string): boolean {
+    return this.#description.sortedTopics.includes(topic);
   }
 
   /** Makes a store notice the writes of another stage. */
@@ -336,6 +360,11 @@ export class TaskContext {
       this.fatal ??= { error: toError(cause) };
       finish();
     });
+  }
+
+  #openReplaced(name: string): ReplacedValues | undefined {
+    if (![...this.#description.trailed.values()].flat().some((spec) => spec.name === name)) return undefined;
+    return new ReplacedValues(this.store({ name: replacedNameOf({ name }) }), () => this.nowMs);
   }
 
   #changelogWriter({ changelog: topic, changelogConfigs }: StorePlan): ChangelogWriter | undefined {

@@ -1,11 +1,11 @@
-import { readCommitMetadata, WATERMARK, writeCommitMetadata } from '../formats/commit-metadata.ts';
+import { OWN_OFFSET, readCommitMetadata, WATERMARK, writeCommitMetadata } from '../formats/commit-metadata.ts';
 import type { TimedRepartition } from '../topology/lineage.ts';
 import type { Progress } from './event-time.ts';
 import { IdleRule } from './idle-rule.ts';
 import { isFarAhead, type RecordQueue } from './record-queue.ts';
 import type { Barrier, Receiver, StageInput } from './stage-buffer.ts';
 import type { TaskContext } from './task-context.ts';
-import type { TaskOffset } from './task-ports.ts';
+import type { TaskOffset, UpstreamReport } from './task-ports.ts';
 import { UpstreamWatermark } from './upstream-watermark.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -22,8 +22,7 @@ export class TaskInputs implements StageInput {
   readonly #repartitions: readonly RecordQueue[];
   /** The repartition topics for which the tables wait, because their records may look the tables up. */
   readonly #awaitedByTables: readonly RecordQueue[];
-  /** The repartition topics of tables with a history, for which the other inputs wait. */
-  readonly #leading: readonly RecordQueue[];
+  readonly #sorted: readonly RecordQueue[];
   readonly #idleRule: IdleRule;
   /**
    * The inputs whose records reach a step with event time, and their own rule, if other inputs are only looked up. A
@@ -38,6 +37,10 @@ export class TaskInputs implements StageInput {
   /** The lowest watermark of the repartition topics at the last `measure`, with the idle rule applied. */
   #assumedMs = -1;
   #futureDeadlineMs = NEVER;
+  /** The end offsets of the inputs when the next upstream report was requested. */
+  #written: (readonly [topic: string, offset: number])[] = [];
+  /** If set, `take` only processes the records that lie in gaps, without waiting for a watermark. */
+  closesGaps = false;
   /** Whether a record was taken since the last `measure`. */
   hasMoved = false;
 
@@ -46,15 +49,14 @@ export class TaskInputs implements StageInput {
     queues: readonly RecordQueue[],
     committed: readonly TaskOffset[],
     repartitions: readonly TimedRepartition[],
-    leading: readonly string[],
     timedTopics: ReadonlySet<string>,
   ) {
     const repartitionOf = (queue: RecordQueue) => repartitions.find(({ topic }) => topic === queue.topic);
     this.#context = context;
     this.queues = queues;
     this.#repartitions = queues.filter(repartitionOf);
-    this.#awaitedByTables = this.#repartitions.filter((queue) => !repartitionOf(queue)!.isCyclic);
-    this.#leading = context.settings.maxIdleMs < 0 ? [] : queues.filter(({ topic }) => leading.includes(topic));
+    this.#awaitedByTables = this.#repartitions.filter((queue) => !repartitionOf(queue)!.isCyclic && !queue.sorted);
+    this.#sorted = queues.filter(({ sorted }) => sorted !== undefined);
     this.#idleRule = new IdleRule(context.settings.partitionIdleMs);
     if (timedTopics.size < queues.length)
       this.#timed = { topics: timedTopics, rule: new IdleRule(context.settings.partitionIdleMs) };
@@ -65,7 +67,8 @@ export class TaskInputs implements StageInput {
       if (queue === undefined) continue;
       const { partitionTimeMs, times } = readCommitMetadata(metadata);
       const watermarkMs = new Map(times).get(WATERMARK);
-      queue.position = offset;
+      queue.fetched.position = offset;
+      queue.mark.restore(offset, new Map(times));
       queue.timeMs = queue.time.confirmedMs = partitionTimeMs;
       if (queue.upstream !== undefined) queue.upstream.ms = watermarkMs ?? -1;
       this.#highestMs = Math.max(this.#highestMs, partitionTimeMs);
@@ -76,7 +79,12 @@ export class TaskInputs implements StageInput {
 
   get barrier(): Barrier {
     return {
-      inputs: this.queues.map(({ topic, nextOffset: offset, eventTimeMs: timeMs }) => ({ topic, offset, timeMs })),
+      inputs: this.queues.map(({ topic, nextOffset: offset, eventTimeMs: timeMs, hasGaps, mark, fetched }) => ({
+        topic,
+        offset,
+        timeMs,
+        mark: hasGaps ? mark.save(fetched.nextOffset) : undefined,
+      })),
       times: [],
     };
   }
@@ -92,13 +100,27 @@ export class TaskInputs implements StageInput {
     return Math.min(this.#futureDeadlineMs, this.#idleRule.deadlineMs, this.#timed?.rule.deadlineMs ?? NEVER);
   }
 
+  /** Whether records after a committed offset may be processed. Java would process those again. */
+  get hasGaps(): boolean {
+    return this.queues.some(({ hasGaps }) => hasGaps);
+  }
+
+  /** See `Task.expectUpstream`. */
+  expectUpstream(): void {
+    this.#written = this.queues.map(({ topic, fetched, lag }) => [topic, fetched.position + (lag ?? 0)]);
+  }
+
+  setUpstream({ topic, upstream }: RecordQueue, report: UpstreamReport | undefined): void {
+    upstream?.add(report && { ...report, written: new Map([...this.#written, [topic, report.endOffset]]) });
+  }
+
   /** Applies the reports of upstream tasks whose records are processed. Returns true if anything has changed. */
   updateWatermarks(): boolean {
     let hasChanged = false;
     this.#limitMs = NEVER;
-    for (const { upstream, nextOffset } of this.#repartitions) {
-      hasChanged = upstream!.update(nextOffset) || hasChanged;
-      this.#limitMs = Math.min(this.#limitMs, Math.max(upstream!.ms, this.#assumedMs));
+    for (const queue of this.#repartitions) {
+      hasChanged = queue.upstream!.update(queue.fetched.nextOffset) || hasChanged;
+      this.#limitMs = Math.min(this.#limitMs, Math.max(queue.watermarkMs, this.#assumedMs));
     }
     this.#raiseStreamTime();
     return hasChanged;
@@ -112,7 +134,7 @@ export class TaskInputs implements StageInput {
     const isEmpty = ({ length, lag }: RecordQueue): boolean => length === 0 && lag === 0;
     const inputs = queues.map((queue) => ({
       name: queue.topic,
-      timeMs: queue.upstream?.ms ?? queue.eventTimeMs,
+      timeMs: queue.upstream === undefined ? queue.eventTimeMs : queue.watermarkMs,
       offset: queue.nextOffset,
       isCaughtUp: isEmpty(queue) && queue.upstream?.isIdle !== false,
     }));
@@ -125,14 +147,15 @@ export class TaskInputs implements StageInput {
     apply(this.#idleRule, inputs);
     this.#assumedMs = Math.min(...this.#repartitions.map(({ topic }) => watermarks.get(topic)!));
     const timed = this.#timed;
+    const assumed = timed === undefined ? watermarks : new Map(watermarks);
     if (timed !== undefined)
       apply(
         timed.rule,
         inputs.filter(({ name }) => timed.topics.has(name)),
       );
 
-    const isCaughtUp = queues.every((queue) => isEmpty(queue) && queue.upstream?.isCaughtUp !== false);
-    return { nowMs, watermarks, isCaughtUp, holds: new Map() };
+    const done = queues.filter((queue) => isEmpty(queue) && queue.upstream?.isCaughtUp !== false);
+    return { nowMs, watermarks, assumed, caughtUp: new Set(done.map(({ topic }) => topic)), holds: new Map() };
   }
 
   /**
@@ -142,40 +165,77 @@ export class TaskInputs implements StageInput {
    * lag and an empty queue.
    */
   take(stage: Receiver): number {
+    if (this.closesGaps) return this.#closeGap(stage);
+    for (const queue of this.#sorted) {
+      const { sorted, fetched } = queue;
+      if (sorted!.hasLate) return this.#process(queue, stage);
+      if (sorted!.length === 0 && fetched.length > 0) return this.#sort(queue);
+    }
+    return this.#takeOldest(this.queues, stage);
+  }
+
+  #takeOldest(queues: readonly RecordQueue[], stage: Receiver): number {
     const context = this.#context;
     let oldest: RecordQueue | undefined;
     let oldestMs = NEVER;
     let hasEmpty = false;
 
-    for (const queue of this.queues) {
-      hasEmpty ||= queue.length === 0;
-      if (queue.length === 0) continue;
-      const head = queue.peek();
-      if (head === undefined) return context.loads > 0 ? 0 : 1;
-      if (head.timestamp >= oldestMs) continue;
+    for (const queue of queues) {
+      const isEmpty = queue.length === 0;
+      hasEmpty ||= isEmpty;
+      if (isEmpty) continue;
+      const headMs = queue.sorted === undefined ? queue.peek()?.timestamp : queue.sorted.firstMs;
+      if (headMs === undefined) return context.loads > 0 ? 0 : 1;
+      if (headMs >= oldestMs) continue;
       oldest = queue;
-      oldestMs = head.timestamp;
+      oldestMs = headMs;
     }
 
     if (oldest === undefined) return 0;
-    if (this.#leading.length > 0 && !this.#leading.includes(oldest)) {
+    for (const table of oldest.awaited) {
       // An older update from a slow upstream task may lie behind the table's next record, or may not be written yet.
-      const table = this.#leading.find(({ upstream }) => !upstream!.isCaughtUp && upstream!.ms <= oldestMs);
-      if (table?.length === 0) return 0;
-      oldest = table ?? oldest;
-      oldestMs = oldest.peek()!.timestamp;
+      const { sorted, upstream, fetched } = table;
+      const hasPassed = upstream!.ms > oldestMs || upstream!.wasCaughtUpAfter(oldest.topic, oldest.first!.offset);
+      if (hasPassed && sorted!.isComplete) continue;
+      if (fetched.length > 0) return this.#sort(table);
+      const leading = queues.filter(({ awaited }) => !awaited.includes(table));
+      return this.#takeOldest(leading, stage);
     }
 
     if (hasEmpty && this.#waitsForEmptyInput(oldest, oldestMs)) return 0;
     if (hasEmpty && oldestMs > this.#starvedMs) this.#starvedMs = oldestMs;
     context.isStarved ||= hasEmpty || oldestMs < this.#starvedMs;
+    return this.#process(oldest, stage);
+  }
+
+  #closeGap(stage: Receiver): number {
+    const queue = this.queues.find(({ hasGaps }) => hasGaps);
+    if (queue === undefined) return 0;
+    const { sorted, fetched } = queue;
+    if (sorted?.isComplete) return this.#process(queue, stage);
+    if (fetched.length === 0) return 0;
+    return sorted === undefined || sorted.hasLate ? this.#process(queue, stage) : this.#sort(queue);
+  }
+
+  #sort({ sorted }: RecordQueue): number {
+    const work = sorted!.fill();
+    // Only a commit lets the buffer's store write to the disk.
+    this.#context.isDirty = this.hasMoved = true;
+    this.updateWatermarks();
+    return work;
+  }
+
+  #process(queue: RecordQueue, stage: Receiver): number {
+    const context = this.#context;
+    const timestamp = queue.peek()?.timestamp;
+    if (timestamp === undefined) return context.loads > 0 ? 0 : 1;
     this.hasMoved = true;
-    if (oldestMs > this.#highestMs && !isFarAhead(context, oldestMs)) {
-      this.#highestMs = oldestMs;
+    if (timestamp > this.#highestMs && !isFarAhead(context, timestamp)) {
+      this.#highestMs = timestamp;
       this.#raiseStreamTime();
     }
 
-    oldest.processHead();
+    queue.processHead();
     stage.endRecord();
     return 1;
   }
@@ -210,13 +270,22 @@ export class TaskInputs implements StageInput {
   }
 }
 
-/** Returns the offsets to commit. `watermarks` are committed only if other tasks or a later owner need them. */
-export function toOffsets({ inputs, times }: Barrier, watermarks: ReadonlyMap<string, number>): TaskOffset[] {
+/**
+ * Returns the offsets to commit. `watermarks` are committed only if other tasks or a later owner need them, and
+ * `OWN_OFFSET` only with `repeatsOffsets`.
+ */
+export function toOffsets(
+  { inputs, times }: Barrier,
+  watermarks: ReadonlyMap<string, number>,
+  repeatsOffsets: boolean,
+): TaskOffset[] {
   return inputs
     .filter(({ offset }) => offset >= 0)
-    .map(({ topic, offset, timeMs: partitionTimeMs }) => {
+    .map(({ topic, offset, timeMs: partitionTimeMs, mark = [] }) => {
       const watermarkMs = watermarks.get(topic) ?? -1;
-      const all = watermarkMs < 0 ? times : [...times, [WATERMARK, watermarkMs] as const];
+      const all = [...times, ...mark];
+      if (watermarkMs >= 0) all.push([WATERMARK, watermarkMs]);
+      if (repeatsOffsets) all.push([OWN_OFFSET, offset]);
       return { topic, offset, metadata: writeCommitMetadata({ partitionTimeMs, times: all }) };
     });
 }

@@ -1,7 +1,6 @@
 import type { NamedTime } from '../formats/commit-metadata.ts';
 import { PAGE_LENGTH } from '../state/state-store.ts';
 import { findTimedRepartitions } from '../topology/lineage.ts';
-import { findHistoryInputs, readsBehindCache } from '../topology/lookups.ts';
 import type { Plan } from '../topology/plan.ts';
 import type { CommittedTime, EventTime, Progress } from './event-time.ts';
 import { connectEventTimes, openStages } from './open-stages.ts';
@@ -34,6 +33,7 @@ export class Task {
   readonly #first: Stage;
   readonly #last: Stage;
   readonly #calls: readonly PendingCalls[];
+  readonly #keepsPastValues: boolean;
   readonly #times: readonly EventTime[];
   /** For each repartition topic that the task writes, the oldest timestamp that has yet to be written to it. */
   readonly #held: readonly {
@@ -56,7 +56,7 @@ export class Task {
   constructor(plan: Plan, id: TaskId, committed: readonly TaskOffset[], ports: TaskPorts, settings: TaskSettings) {
     const { nodes } = plan.subtopologies.find((each) => each.id === id.subtopology)!;
     const repartitions = settings.isSequential ? [] : findTimedRepartitions(plan);
-    const cacheBytes = readsBehindCache(nodes) ? 0 : settings.cacheBytes;
+    const cacheBytes = nodes.some((node) => plan.lookups.uncached.has(node)) ? 0 : settings.cacheBytes;
     const { contexts, queues } = openStages(plan, id, committed, ports, { ...settings, cacheBytes }, repartitions);
     const last = contexts.at(-1)!;
     this.#held = repartitions
@@ -66,14 +66,12 @@ export class Task {
         held: last.time(heldName),
         closing: last.time(closingName),
       }));
-    const leading = findHistoryInputs(nodes, plan.applicationId).filter((input) =>
-      repartitions.some(({ topic, isCyclic }) => topic === input && !isCyclic),
-    );
-    connectEventTimes(nodes, contexts, repartitions, leading.length > 0);
+    connectEventTimes(nodes, contexts, repartitions);
 
+    this.#keepsPastValues = nodes.some((node) => plan.lookups.trailing.has(node));
     this.#times = contexts.flatMap(({ eventTimes }) => eventTimes);
     const timedTopics = new Set(this.#times.flatMap(({ lineage }) => lineage.topics));
-    this.#inputs = new TaskInputs(contexts[0]!, queues, committed, repartitions, leading, timedTopics);
+    this.#inputs = new TaskInputs(contexts[0]!, queues, committed, repartitions, timedTopics);
     this.inputs = queues.map(({ topic }) => topic);
     this.timedInputs = queues.filter(({ upstream }) => upstream !== undefined).map(({ topic }) => topic);
     this.#stages = contexts.map(
@@ -98,7 +96,7 @@ export class Task {
   add(topic: string, records: readonly InputRecord[]): void {
     const queue = this.#queueOf(topic);
     // Commit where the input starts, even if the call of its first record takes long.
-    if (queue.position < 0) this.#first.context.isDirty = true;
+    if (queue.fetched.position < 0) this.#first.context.isDirty = true;
     queue.add(records);
   }
 
@@ -111,20 +109,26 @@ export class Task {
    */
   setPosition(topic: string, position: number, lag: number | undefined): void {
     const queue = this.#queueOf(topic);
-    if (position !== queue.position && queue.length === 0) this.#first.context.isDirty = true;
+    if (position !== queue.fetched.position && queue.length === 0) this.#first.context.isDirty = true;
     if (lag === 0 && queue.lag !== 0 && (this.inputs.length > 1 || queue.time.jumpMs >= 0)) this.#needAdvance();
-    queue.position = position;
+    queue.mark.checkPosition(position);
+    queue.fetched.position = position;
     queue.lag = lag;
+  }
+
+  /** Call this before the upstream tasks are observed for `setUpstream`. The task notes which records exist by now. */
+  expectUpstream(): void {
+    this.#inputs.expectUpstream();
   }
 
   /** Reports how far the tasks that write to one of `timedInputs` have come, or undefined if that is unknown. */
   setUpstream(topic: string, report: UpstreamReport | undefined): void {
-    this.#queueOf(topic).upstream?.add(report);
+    this.#inputs.setUpstream(this.#queueOf(topic), report);
   }
 
   /** Whether this input topic's queue is full, so the runtime should pause fetching it. */
   isFull(topic: string): boolean {
-    return this.#queueOf(topic).length >= this.#first.context.settings.maxQueuedRecords;
+    return this.#queueOf(topic).fetched.length >= this.#first.context.settings.maxQueuedRecords;
   }
 
   /** The offset before which all records of an input are finished, including their calls, or -1 if it is unknown. */
@@ -137,13 +141,23 @@ export class Task {
     return this.#times;
   }
 
-  /** Makes the task take no further input, so that `process` only finishes what it has begun. */
-  stopInput(): void {
+  /**
+   * Makes the task take no further input, so that `process` only finishes what it has begun. With `closesGaps`, that
+   * includes the records in its sort buffers, so that the committed offsets alone say what is processed.
+   */
+  stopInput(closesGaps = false): void {
     this.#takesInput = false;
+    this.#inputs.closesGaps = closesGaps;
+  }
+
+  /** Whether records after the committed offset of an input may be processed; see `SortBuffer`. */
+  get hasGaps(): boolean {
+    return this.#inputs.hasGaps;
   }
 
   /** Whether a record that the task has taken is not finished, for example because it waits for a call. */
   get hasPendingWork(): boolean {
+    if (this.#inputs.closesGaps && this.hasGaps) return true;
     return this.#stages.some(({ context, output, isBusy }) => isBusy || context.loads > 0 || output?.isEmpty === false);
   }
 
@@ -159,7 +173,7 @@ export class Task {
       let done = 0;
       if (this.#takesInput) for (const stage of this.#stages) done += stage.fireClockTimers();
       while (done < maxWork) {
-        const work = this.#work(this.#takesInput);
+        const work = this.#work(this.#takesInput || this.#inputs.closesGaps);
         if (work === 0) break;
         done += work;
       }
@@ -223,7 +237,7 @@ export class Task {
       this.#commitWork = undefined;
       last.context.isDirty = false;
       const { inputs, times } = last.barrier;
-      return toOffsets({ inputs, times: [...times, ...extra] }, this.#watermarks);
+      return toOffsets({ inputs, times: [...times, ...extra] }, this.#watermarks, this.#keepsPastValues);
     });
   }
 

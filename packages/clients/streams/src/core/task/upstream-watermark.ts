@@ -2,6 +2,11 @@ import type { UpstreamReport } from './task-ports.ts';
 
 const MAX_PENDING = 1024;
 
+interface Report extends UpstreamReport {
+  /** By topic, the offsets before which the task's inputs were written before the upstream tasks were observed. */
+  readonly written: ReadonlyMap<string, number>;
+}
+
 /**
  * The watermark of one partition of a repartition topic. A report on the writing tasks counts only once the records
  * that they had written by then are processed.
@@ -14,10 +19,20 @@ export class UpstreamWatermark {
   isIdle = false;
   /** False before the first report, and while no report can be obtained. */
   isKnown = false;
-  #pending: UpstreamReport[] = [];
-  #applied: UpstreamReport | undefined;
+  #pending: Report[] = [];
+  #applied: Report | undefined;
+  /** The last applied report in which the writing tasks had no input left. */
+  #caughtUp: Report | undefined;
 
-  add(report: UpstreamReport | undefined): void {
+  /**
+   * Whether the writing tasks have had no input left since a record was written. Every update from before that record
+   * has then arrived, even if the watermark stays behind because the table is quiet.
+   */
+  wasCaughtUpAfter(topic: string, offset: number): boolean {
+    return offset < (this.#caughtUp?.written.get(topic) ?? -1);
+  }
+
+  add(report: Report | undefined): void {
     this.isKnown = report !== undefined;
     if (report === undefined) return;
     // A task that is far behind keeps every second report, so its watermark advances in larger steps.
@@ -31,6 +46,7 @@ export class UpstreamWatermark {
     while (this.#pending.length > 0 && this.#pending[0]!.endOffset <= nextOffset) {
       this.#applied = this.#pending.shift()!;
       this.ms = Math.max(this.ms, this.#applied.watermarkMs);
+      if (this.#applied.isCaughtUp) this.#caughtUp = this.#applied;
     }
 
     const isCurrent = this.isKnown && this.#pending.length === 0 && this.#applied?.endOffset === nextOffset;

@@ -54,6 +54,12 @@ export interface GraphNode {
   usesEventTime?: boolean;
   /** Whether the node reads its stores at once for each record of a stream, as a lookup or `process` does. */
   readsTables?: boolean;
+  /** Whether the node joins the responses of a foreign-key join with the left table. */
+  resolvesResponses?: boolean;
+  /** Whether the node is a windowed aggregation with `emit: 'final'`. */
+  emitsFinal?: boolean;
+  /** Whether a sink node writes the changes of a table, which are valid only in their order. */
+  carriesChanges?: boolean;
 }
 
 export function fullNameOf({ name, isInternal }: TopicRef, applicationId: string): string {

@@ -1,4 +1,5 @@
-/** Finds what lies upstream of a node, and which repartition topics need watermarks. */
+/** Finds the internal topics that need watermarks. */
+import { isRepartition, withAncestors } from './dependencies.ts';
 import { fullNameOf, type GraphNode } from './graph-node.ts';
 import type { Plan, Subtopology } from './plan.ts';
 
@@ -16,32 +17,29 @@ export interface TimedRepartition {
   readonly isCyclic: boolean;
 }
 
-/** Returns the nodes whose records can reach any of `nodes` within their subtopology, and `nodes` themselves. */
-export function withAncestors(nodes: readonly GraphNode[]): Set<GraphNode> {
-  const found = new Set(nodes);
-  for (const node of found) for (const parent of node.parents) found.add(parent);
-  return found;
-}
-
 export function topicsOf(nodes: Iterable<GraphNode>, applicationId: string): string[] {
   return [...nodes].flatMap(({ source }) => source?.topics.map((topic) => fullNameOf(topic, applicationId)) ?? []);
 }
 
 /**
  * Returns the repartition topics that lead to a window, a join or another use of event time. The two topics of a
- * foreign-key join are not among them, because their records are responses that have no order in time.
+ * foreign-key join are among them only if they are sorted. Otherwise their records have no order in time.
  */
-export function findTimedRepartitions({ subtopologies, applicationId }: Plan): TimedRepartition[] {
+export function findTimedRepartitions({ subtopologies, applicationId, lookups }: Plan): TimedRepartition[] {
   const homeOf = (node: GraphNode): Subtopology => subtopologies.find(({ nodes }) => nodes.includes(node))!;
   const sourcesOf = ({ nodes }: Subtopology): GraphNode[] =>
-    nodes.filter(({ source }) => source?.writer !== undefined && source.topics[0]!.name.endsWith('-repartition'));
+    nodes.filter((node) => isRepartition(node) || lookups.sorted.has(node));
   const withUpstream = (some: readonly Subtopology[]): Set<Subtopology> => {
     const found = new Set(some);
     for (const each of found) for (const { source } of sourcesOf(each)) found.add(homeOf(source!.writer!));
     return found;
   };
 
-  return [...withUpstream(subtopologies.filter(({ nodes }) => nodes.some(usesEventTime)))].flatMap((reader) =>
+  return [
+    ...withUpstream(
+      subtopologies.filter(({ nodes }) => nodes.some((node) => usesEventTime(node) || lookups.sorted.has(node))),
+    ),
+  ].flatMap((reader) =>
     sourcesOf(reader).map(({ source }) => {
       const [sink, topic] = [source!.writer!, source!.topics[0]!];
       return {

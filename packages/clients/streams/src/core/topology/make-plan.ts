@@ -3,12 +3,22 @@
  * Java.
  */
 import { reasonInvalidTopicName } from '@skarab/base';
+import { bytes } from '@skarab/client';
 import { throwTopologyError } from '../streams-error.ts';
 import type { Graph } from './graph.ts';
 import { fullNameOf, type GraphNode, type TopicRef } from './graph-node.ts';
+import { type LookupPlan, planLookups } from './lookups.ts';
 import { groupConnectedNodes, isGlobalGroup, mergeOverlapping } from './node-groups.ts';
 import type { Plan, Subtopology } from './plan.ts';
-import type { StoreLayout, StorePlan, StoreSpec, TopicConfigs } from './store-plan.ts';
+import {
+  REPLACED_LAYOUT,
+  replacedNameOf,
+  type StoreLayout,
+  type StorePlan,
+  type StoreSpec,
+  sortedNameOf,
+  type TopicConfigs,
+} from './store-plan.ts';
 
 const DAY_MS = 86_400_000;
 const CREATE_TIME = { 'message.timestamp.type': 'CreateTime' };
@@ -21,8 +31,9 @@ const REPARTITION = { ...CREATE_TIME, 'cleanup.policy': 'delete', 'retention.ms'
 export function makePlan(graph: Graph, applicationId: string): Plan {
   const groups = groupConnectedNodes(graph.nodes);
   if (groups.length === 0) throwTopologyError('the topology is empty: begin it with stream(topic) or table(topic)');
+  const lookups = planLookups(groups);
   const subtopologies = groups.flatMap((nodes, id) =>
-    isGlobalGroup(nodes) ? [] : [buildSubtopology(graph, id, nodes, applicationId)],
+    isGlobalGroup(nodes) ? [] : [buildSubtopology(graph, id, nodes, applicationId, lookups)],
   );
   const globalStores = groups
     .filter(isGlobalGroup)
@@ -43,10 +54,16 @@ export function makePlan(graph: Graph, applicationId: string): Plan {
       throwTopologyError(`the application ID and a name together make an invalid topic name: ${reason}`);
   }
 
-  return { applicationId, subtopologies, globalStores };
+  return { applicationId, subtopologies, globalStores, lookups };
 }
 
-function buildSubtopology(graph: Graph, id: number, nodes: readonly GraphNode[], applicationId: string): Subtopology {
+function buildSubtopology(
+  graph: Graph,
+  id: number,
+  nodes: readonly GraphNode[],
+  applicationId: string,
+  lookups: LookupPlan,
+): Subtopology {
   const nameOf = (topic: TopicRef) => fullNameOf(topic, applicationId);
   const topicsOf = (sources: readonly GraphNode[]) => sources.flatMap(({ source }) => source?.topics ?? []);
   const namesOf = (topics: readonly TopicRef[], isInternal: boolean) => [
@@ -70,9 +87,36 @@ function buildSubtopology(graph: Graph, id: number, nodes: readonly GraphNode[],
     copartitionGroups: mergeOverlapping(copartitioned)
       .filter(({ size }) => size > 1)
       .map((topics) => [...topics]),
-    stores: [...specs].map((spec) => buildStorePlan(spec, applicationId)),
+    stores: [...specs, ...declareLookupStores(nodes, lookups)].map((spec) => buildStorePlan(spec, applicationId)),
     nodes,
   };
+}
+
+/** Returns the stores that Java does not have, and that `describe` therefore leaves out. */
+function declareLookupStores(nodes: readonly GraphNode[], { sorted, trailing }: LookupPlan): StoreSpec[] {
+  const serdes = { key: bytes, value: bytes };
+  const tables = new Set(nodes.flatMap((node) => trailing.get(node) ?? []));
+  const replaced = [...tables]
+    .filter(({ layout }) => layout.kind === 'key-value')
+    .map(
+      (table): StoreSpec => ({
+        ...serdes,
+        name: replacedNameOf(table),
+        layout: REPLACED_LAYOUT,
+        changelog: table.changelog,
+      }),
+    );
+  const buffers = nodes
+    .filter((node) => sorted.has(node))
+    .map(
+      ({ source }): StoreSpec => ({
+        ...serdes,
+        name: sortedNameOf(source!.topics[0]!),
+        layout: { kind: 'plain' },
+        changelog: false,
+      }),
+    );
+  return [...replaced, ...buffers];
 }
 
 function buildStorePlan(

@@ -3,6 +3,7 @@
  * restoration and tasks need.
  */
 import type { GraphNode } from './graph-node.ts';
+import type { LookupPlan } from './lookups.ts';
 import type { StorePlan, TopicConfigs } from './store-plan.ts';
 
 export type { StorePlan, TopicConfigs };
@@ -55,4 +56,5 @@ export interface Plan {
    * table's source topic.
    */
   readonly globalStores: readonly StorePlan[];
+  readonly lookups: LookupPlan;
 }

@@ -58,3 +58,16 @@ export interface StoreSpec extends Pick<StorePlan, 'name' | 'layout' | 'key' | '
   readonly sourceTopic?: string | undefined;
   readonly isGlobal?: boolean;
 }
+
+/** The layout of the store with the `ReplacedValues` of a table. */
+export const REPLACED_LAYOUT: StoreLayout = {
+  kind: 'window',
+  sizeMs: 0,
+  retentionMs: 0,
+  order: 'key',
+  hasDuplicates: false,
+};
+/** Names the store with the `ReplacedValues` of a table. */
+export const replacedNameOf = ({ name }: Pick<StoreSpec, 'name'>): string => `${name}-replaced`;
+/** Names the store of the `SortBuffer` of an internal topic. */
+export const sortedNameOf = ({ name }: { readonly name: string }): string => `${name}-sorted`;

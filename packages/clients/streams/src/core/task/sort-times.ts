@@ -1,0 +1,56 @@
+/**
+ * The *sort time* of a record in an internal topic that its readers sort. It is the highest timestamp that the writing
+ * task has sent so far, so sorting never changes the order of one task's records. Otherwise an input that is out of
+ * order could make a regrouped table subtract a value before it has added it.
+ *
+ * It is in a header, which Java passes on and otherwise ignores.
+ */
+import { NO_BYTES, timestampOf, withTimestamp } from '../formats/fields.ts';
+import { MAX_STEP_MS } from './partition-time.ts';
+import type { TaskContext } from './task-context.ts';
+import type { Header, InputRecord, TaskPorts } from './task-ports.ts';
+
+const HEADER = '__streams.sort';
+const isSortTime = ({ key }: Header): boolean => key === HEADER;
+
+/** Returns the record's sort time, or -1 if Java or an earlier topology has written it. */
+export function sortTimeOf({ headers }: InputRecord): number {
+  const value = headers.findLast(isSortTime)?.value;
+  return value?.length === 8 ? timestampOf(value) : -1;
+}
+
+export function withoutSortTime(headers: readonly Header[]): readonly Header[] {
+  return headers.some(isSortTime) ? headers.filter((header) => !isSortTime(header)) : headers;
+}
+
+/**
+ * Returns ports that add sort times to the records of some topics. `keepsOrder` is false for a topic whose records an
+ * earlier step holds back. They have no order to keep, and are sorted by their timestamps.
+ */
+export function sortingPorts(
+  ports: TaskPorts,
+  topics: ReadonlyMap<string, { readonly keepsOrder: boolean }>,
+  contextOf: () => TaskContext,
+): TaskPorts {
+  if (topics.size === 0) return ports;
+  return {
+    ...ports,
+    send(record) {
+      const { topic, timestamp, headers } = record;
+      const keepsOrder = topics.get(topic)?.keepsOrder;
+      if (keepsOrder === undefined) return ports.send(record);
+
+      const context = contextOf();
+      const highest = keepsOrder ? context.time(`${topic}#sent`) : { ms: -1 };
+      // One record from the future must not delay all records after it.
+      highest.ms = Math.max(
+        highest.ms,
+        timestamp > context.nowMs + MAX_STEP_MS ? Math.floor(context.nowMs) : timestamp,
+      );
+      return ports.send({
+        ...record,
+        headers: [...headers, { key: HEADER, value: withTimestamp(NO_BYTES, highest.ms) }],
+      });
+    },
+  };
+}
