@@ -171,11 +171,18 @@ public class StreamsMember {
 
   static void shop(StreamsBuilder app, String input, String output) {
     KTable<String, String> customers = app.table(input + "-customers", Consumed.with(TEXT, TEXT), store("customers", TEXT));
-    app.table(input + "-orders", Consumed.with(TEXT, TEXT), store("orders", TEXT))
+    KTable<String, String> orders = app.table(input + "-orders", Consumed.with(TEXT, TEXT), store("orders", TEXT));
+    orders
         .leftJoin(customers, (String order) -> order.split(":")[0], (order, name) -> order + ":" + name, TableJoined.as("invoices"))
         .toStream()
         .to(output + "-invoices", Produced.with(TEXT, TEXT));
-    texts(app, input + "-clicks")
+    KTable<String, Long> open = orders
+        .groupBy((id, order) -> KeyValue.pair(order.split(":")[0], id), Grouped.with("buyers", TEXT, TEXT))
+        .count(store("open", LONG));
+    open.toStream().to(output + "-open", Produced.with(TEXT, LONG));
+    KStream<String, String> clicks = texts(app, input + "-clicks");
+    clicks.selectKey((user, page) -> page).leftJoin(open, (page, count) -> page, Joined.with(TEXT, TEXT, LONG, "visits"));
+    clicks
         .groupBy((user, page) -> page, Grouped.with("pages", TEXT, TEXT))
         .windowedBy(TimeWindows.ofSizeAndGrace(Duration.ofSeconds(7), TEN_SECONDS))
         .count(store("views", LONG))

@@ -131,15 +131,21 @@ const TOPOLOGIES: Record<string, (app: Topology, input: string, output: string) 
   },
   shop(app, input, output) {
     const customers = app.table(texts(`${input}-customers`), { name: 'customers' });
-    app
-      .table(texts(`${input}-orders`), { name: 'orders' })
+    const orders = app.table(texts(`${input}-orders`), { name: 'orders' });
+    orders
       .leftJoin(customers, (order, name) => `${order}:${name}`, {
         name: 'invoices',
         foreignKey: (order) => order.split(':')[0],
       })
       .to(texts(`${output}-invoices`));
-    app
-      .stream(texts(`${input}-clicks`))
+    const open = orders
+      .groupBy((order, id) => ({ key: order.split(':')[0]!, value: id }), { name: 'buyers', key: text, value: text })
+      .count({ name: 'open' });
+    open.to(numbers(`${output}-open`));
+    const clicks = app.stream(texts(`${input}-clicks`));
+    // This lookup makes us sort the topic before the count, and keep its replaced values.
+    clicks.selectKey((page) => page).leftJoin(open, (page) => page, { name: 'visits', key: text });
+    clicks
       .groupBy((page) => page, { name: 'pages', key: text })
       .windowedBy({ size: '7s', grace: '10s' })
       .count({ name: 'views' })

@@ -1,6 +1,6 @@
 /**
- * An application with windows, a foreign-key join and suppress moves between Java's library and ours, by its topics and
- * offsets alone.
+ * An application with windows, a foreign-key join, a lookup and suppress moves between Java's library and ours, by its
+ * topics and offsets alone.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -81,7 +81,9 @@ testOnBoth('a running application moves from Java to us and back with exact resu
   const kafka = new Kafka({ bootstrapServers });
   await using admin = kafka.admin();
   await using producer = kafka.producer();
-  await admin.createTopics([...INPUTS, 'out-invoices', 'out-views'].map((name) => ({ name, partitions: 3 })));
+  await admin.createTopics(
+    [...INPUTS, 'out-invoices', 'out-open', 'out-views'].map((name) => ({ name, partitions: 3 })),
+  );
 
   const [java, ours] = await Promise.all([
     startJavaMember(jvm, ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']),
@@ -92,11 +94,19 @@ testOnBoth('a running application moves from Java to us and back with exact resu
   const shop = new Shop(producer);
   const drained = (): Promise<void> => untilDrained(admin, 'shop', INPUTS);
 
-  const work = async (member: LineProcess, machine: string): Promise<void> => {
+  const work = async (member: LineProcess, machine: string, options = {}): Promise<void> => {
     const stateDirectory = join(directory, machine);
     await member.run(
       'start',
-      { topology: 'shop', input: 'in', output: 'out', applicationId: 'shop', bootstrapServers, stateDirectory },
+      {
+        topology: 'shop',
+        input: 'in',
+        output: 'out',
+        applicationId: 'shop',
+        bootstrapServers,
+        stateDirectory,
+        ...options,
+      },
       TIMEOUT_MS,
     );
     for (let round = 0; round < 3; round++) await shop.round().then(drained);
@@ -108,14 +118,24 @@ testOnBoth('a running application moves from Java to us and back with exact resu
   await work(java, 'first');
   await leave(java);
   const topics = await admin.listTopics();
-  await work(ours, 'second');
+  await work(ours, 'second', { leaveGroup: 'always' });
   const metrics = await leave(ours);
   await work(java, 'third');
   await shop.closeWindows().then(drained);
   await java.run('stop', {}, TIMEOUT_MS);
 
   assert.ok(metrics['org.apache.kafka.stream.task.restore.total']! > 0);
-  assert.deepEqual(new Set(await admin.listTopics()), new Set(topics));
+  const added = (await admin.listTopics()).filter(({ name }) => !topics.some((topic) => topic.name === name));
+  assert.deepEqual(
+    added.map(({ name }) => name),
+    ['shop-open-replaced-changelog'],
+  );
+  const open = new Map(await committedOutput(kafka, 'out-open', long));
+  const byCustomer = Map.groupBy(shop.invoices.values(), (invoice) => invoice.split(':')[0]);
+  assert.deepEqual(
+    new Map([...open].filter(([, count]) => count !== 0)),
+    new Map([...byCustomer].map(([customer, all]) => [customer, all.length])),
+  );
   const invoices = new Map(await committedOutput(kafka, 'out-invoices', text));
   assert.deepEqual(new Map([...invoices].filter(([, invoice]) => invoice !== null)), shop.invoices);
   assert.deepEqual((await committedOutput(kafka, 'out-views', long)).sort(), [...shop.views].sort());
