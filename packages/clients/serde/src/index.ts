@@ -6,6 +6,7 @@ export type { SubjectNameStrategy, SubjectNames } from './core/subject-name.ts';
 export { schemaHeader } from './core/wire-format.ts';
 export { JsonCodec, type JsonCodecOptions, type JsonWriter } from './json-codec.ts';
 export { type JsonSchemaOptions, jsonSchema } from './json-schema.ts';
+export { ProtoFiles } from './proto-files.ts';
 export { type MessageOptions, type ProtobufSerde, type ProtoOptions, protobuf } from './protobuf.ts';
 export { RegistryError } from './registry/registry-error.ts';
 export type { Fetch, PasswordAuth, TokenAuth } from './registry/registry-http.ts';

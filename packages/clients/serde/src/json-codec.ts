@@ -14,11 +14,12 @@ import {
   ProtobufSchema,
   protobufRuntime,
 } from '@skarab/schemas';
-import { avroFromJson, avroToJson, bytesOf } from './core/avro/avro-json.ts';
+import { avroFromJson, avroToJson, bytesOf, type JsonForm } from './core/avro/avro-json.ts';
 import { isBytes } from './core/avro/avro-value.ts';
 import { parseExactJson, parseJsonForProtobuf } from './core/exact-json.ts';
-import { withExactTypes, withShortFloats } from './core/protobuf-json.ts';
-import { checkDecodedSize } from './core/protobuf-size.ts';
+import { avroExample, jsonSchemaExample } from './core/example-value.ts';
+import { withExactTypes } from './core/protobuf-json.ts';
+import { messageNamesOf, readProtobufJson } from './core/protobuf-read.ts';
 import { contextPrefixOf } from './core/subject-name.ts';
 import { idPrefix, readSchemaTag, type SchemaTag } from './core/wire-format.ts';
 import { jsonValidator, type Validator } from './json-validator.ts';
@@ -57,6 +58,11 @@ export interface JsonCodecOptions {
    * Default: false, which is the form of Confluent's REST Proxy.
    */
   readonly isReadable?: boolean | undefined;
+  /**
+   * Like `isReadable`, but when reading, an optional Avro field has no branch name, and a decimal is a number with all
+   * its digits. Default: false.
+   */
+  readonly isPlain?: boolean | undefined;
 }
 
 /**
@@ -65,25 +71,31 @@ export interface JsonCodecOptions {
  */
 export class JsonCodec {
   readonly #registry: SchemaRegistry;
-  readonly #isReadable: boolean;
+  readonly #form: JsonForm;
   readonly #writers = new LoadingCache<string, JsonWriter>(MAX_PREPARED);
   readonly #schemas = new LoadingCache<string, ParsedSchema>(MAX_PREPARED);
 
   /** Creates a codec that loads schemas from `registry` when it first needs them. */
-  constructor(registry: SchemaRegistry, { isReadable = false }: JsonCodecOptions = {}) {
-    this.#isReadable = isReadable;
+  constructor(registry: SchemaRegistry, { isReadable, isPlain }: JsonCodecOptions = {}) {
+    this.#form = isPlain ? 'plain' : isReadable ? 'readable' : 'standard';
     this.#registry = registry;
   }
 
   /**
-   * Returns a function that serializes values using the given schema and prefixes them with the schema ID.
+   * Returns a function that serializes values using the given schema and prefixes them with the schema ID. For
+   * Protobuf, `message` is the full name of the message to write, by default the first one.
    *
    * @throws RegistryError
    * @throws SchemaError
    */
-  writer(registered: RegisteredSchema): Promise<JsonWriter> {
-    return this.#writers.load(keyOf(registered), async () => {
-      const write = await payloadWriter(await this.#registry.parse(registered), registered.id, this.#isReadable);
+  writer(registered: RegisteredSchema, message?: string): Promise<JsonWriter> {
+    return this.#writers.load(`${keyOf(registered)} ${message ?? ''}`, async () => {
+      const write = await payloadWriter(
+        await this.#registry.parse(registered),
+        registered.id,
+        this.#form !== 'standard',
+        message,
+      );
       return (value) => {
         try {
           return write(value);
@@ -91,6 +103,30 @@ export class JsonCodec {
           throw new SerializationError('cannot write the value', error);
         }
       };
+    });
+  }
+
+  /**
+   * Returns JSON values in the shape of a schema, for a person to fill in. A Protobuf schema has one for each message.
+   * Avro values are in the form of `isReadable`.
+   *
+   * @throws RegistryError
+   * @throws SchemaError
+   */
+  async examples(registered: RegisteredSchema): Promise<{ readonly message?: string; readonly value: unknown }[]> {
+    const schema = await this.#schemas.load(keyOf(registered), () => this.#registry.parse(registered));
+    if (schema instanceof AvroSchema) return [{ value: avroExample(schema.root) }];
+    if (schema instanceof JsonSchema) return [{ value: jsonSchemaExample(jsonValueOf(schema.root)) }];
+    const protobuf = schema as ProtobufSchema;
+    return messageNamesOf(protobuf).map((message) => {
+      // The JSON mapping leaves out unset messages and optional fields. Null also stands for these.
+      const unset = Object.fromEntries(protobuf.message(message).fields.map(({ jsonName }) => [jsonName, null]));
+      try {
+        return { message, value: { ...unset, ...(readProtobufJson(protobuf, message, new Uint8Array()) as object) } };
+      } catch {
+        // The message has required fields.
+        return { message, value: unset };
+      }
     });
   }
 
@@ -110,12 +146,7 @@ export class JsonCodec {
       : this.#registry.schemaByGuid(schema, subject));
     const parsed = await this.#schemas.load(keyOf(registered), () => this.#registry.parse(registered));
     try {
-      return readPayload(
-        parsed,
-        bytes,
-        readSchemaTag(bytes, header, parsed instanceof ProtobufSchema),
-        this.#isReadable,
-      );
+      return readPayload(parsed, bytes, readSchemaTag(bytes, header, parsed instanceof ProtobufSchema), this.#form);
     } catch (error) {
       throw new SerializationError(`cannot read a value with schema ${schema}`, error);
     }
@@ -130,7 +161,12 @@ function keyOf({ id, guid, subject }: RegisteredSchema): string {
   return `${id} ${guid ?? ''} ${contextPrefixOf(subject)}`;
 }
 
-async function payloadWriter(schema: ParsedSchema, id: number, isReadable: boolean): Promise<JsonWriter> {
+async function payloadWriter(
+  schema: ParsedSchema,
+  id: number,
+  isReadable: boolean,
+  name?: string,
+): Promise<JsonWriter> {
   if (schema instanceof AvroSchema) {
     const prefix = idPrefix(id);
     if (!isBytes(schema)) return (value) => avroFromJson(schema.root, value, prefix, isReadable);
@@ -153,8 +189,8 @@ async function payloadWriter(schema: ParsedSchema, id: number, isReadable: boole
   }
 
   const protobuf = schema as ProtobufSchema;
-  const message = protobuf.message(protobuf.name ?? '');
-  const prefix = idPrefix(id, [0]);
+  const message = protobuf.message(name ?? protobuf.name ?? '');
+  const prefix = idPrefix(id, name === undefined ? [0] : protobuf.messageIndexes(name));
   const { fromJson, toBinary } = protobufRuntime();
   return (value) => {
     const json = withExactTypes(message, parseJsonForProtobuf(JSON.stringify(value))) as Parameters<typeof fromJson>[1];
@@ -186,16 +222,12 @@ function readPayload(
   schema: ParsedSchema,
   bytes: Uint8Array,
   { payloadAt, indexes }: SchemaTag,
-  isReadable: boolean,
+  form: JsonForm,
 ): unknown {
   const payload = Buffer.from(bytes.buffer, bytes.byteOffset + payloadAt, bytes.byteLength - payloadAt);
   if (schema instanceof AvroSchema)
-    return isBytes(schema) ? payload.toString('latin1') : avroToJson(schema.root, payload, 0, isReadable);
+    return isBytes(schema) ? payload.toString('latin1') : avroToJson(schema.root, payload, 0, form);
   if (schema instanceof JsonSchema) return parseExactJson(payload.toString());
   const protobuf = schema as ProtobufSchema;
-  const message = protobuf.message(protobuf.messageName(indexes));
-  const { fromBinary, toJson } = protobufRuntime();
-  checkDecodedSize(message, payload, protobuf.types);
-  const options = { alwaysEmitImplicit: true, registry: protobuf.types };
-  return withShortFloats(message, toJson(message, fromBinary(message, payload), options));
+  return readProtobufJson(protobuf, protobuf.messageName(indexes), payload);
 }

@@ -14,10 +14,14 @@
  * - In input, a union's value needs no branch name if the branch is unambiguous.
  * - In input, a field that is not in the schema is an error.
  *
+ * The plain form is the readable form with simpler output: a decimal is a number, and the value of a union of null and
+ * one other type has no branch name.
+ *
  * Source: "JSON Encoding" in the Avro specification; org.apache.avro.io.JsonEncoder for numbers that JSON lacks.
  */
 import { Buffer } from 'node:buffer';
 import { addDecodedSize, CorruptDataError, decodedSizeOf, getOrInsert, withDecodingBudget } from '@skarab/base';
+import { rawJSON } from '@skarab/base/json';
 import {
   type AvroField,
   type AvroFixed,
@@ -34,6 +38,8 @@ import { AvroOutput } from './avro-output.ts';
 import { branchOf, type Fields, isFields, isFloat, isInt, isLong, isObject, isText, setField } from './avro-value.ts';
 import { avroWriter } from './avro-writer.ts';
 import { decimal } from './logical-types.ts';
+
+export type JsonForm = 'standard' | 'readable' | 'plain';
 
 /**
  * Encodes a JSON value in binary, after `prefix`.
@@ -53,11 +59,11 @@ export function avroFromJson(type: AvroType, value: unknown, prefix: Uint8Array,
  *
  * @throws CorruptDataError
  */
-export function avroToJson(type: AvroType, bytes: Uint8Array, at: number, isReadable = false): unknown {
+export function avroToJson(type: AvroType, bytes: Uint8Array, at: number, form: JsonForm = 'standard'): unknown {
   const input = new AvroInput();
   input.start(bytes, at);
-  const value = withDecodingBudget(bytes.length, () => read(input, type, isReadable));
-  if (isReadable && !input.isAtEnd) throw new CorruptDataError('The value is longer than its schema allows');
+  const value = withDecodingBudget(bytes.length, () => read(input, type, form));
+  if (form !== 'standard' && !input.isAtEnd) throw new CorruptDataError('The value is longer than its schema allows');
   return value;
 }
 
@@ -223,7 +229,7 @@ export function bytesOf(value: unknown): Buffer | undefined {
   return typeof value === 'string' && /^[\0-\xff]*$/.test(value) ? Buffer.from(value, 'latin1') : undefined;
 }
 
-function read(input: AvroInput, type: AvroType, isReadable: boolean): unknown {
+function read(input: AvroInput, type: AvroType, form: JsonForm): unknown {
   switch (type.type) {
     case 'null':
       return null;
@@ -243,32 +249,34 @@ function read(input: AvroInput, type: AvroType, isReadable: boolean): unknown {
     case 'bytes':
     case 'fixed': {
       const bytes = input.bytes(type.type === 'fixed' ? type.size : input.int());
-      return isReadable && isDecimal(type) ? decimal.fromAvro(bytes, type) : bytes.toString('latin1');
+      if (form === 'standard' || !isDecimal(type)) return bytes.toString('latin1');
+      return form === 'plain' ? rawJSON(decimal.fromAvro(bytes, type) as string) : decimal.fromAvro(bytes, type);
     }
     case 'enum':
       return counted(at(type.symbols, input.int()));
     case 'array': {
       const items: unknown[] = [];
       for (let count = input.blockLength(); count > 0; count = input.blockLength())
-        for (let i = 0; i < count; i++) items.push(read(input, type.items, isReadable));
+        for (let i = 0; i < count; i++) items.push(read(input, type.items, form));
       return items;
     }
     case 'map': {
       const entries: Record<string, unknown> = {};
       for (let count = input.blockLength(); count > 0; count = input.blockLength())
-        for (let i = 0; i < count; i++)
-          setField(entries, input.text(input.int()), read(input, type.values, isReadable));
+        for (let i = 0; i < count; i++) setField(entries, input.text(input.int()), read(input, type.values, form));
       return entries;
     }
     case 'record': {
       addDecodedSize(decodedSizeOf(type.fields));
       const fields: Record<string, unknown> = {};
-      for (const { name, type: fieldType } of type.fields) setField(fields, name, read(input, fieldType, isReadable));
+      for (const { name, type: fieldType } of type.fields) setField(fields, name, read(input, fieldType, form));
       return fields;
     }
     case 'union': {
       const branch = at(type.branches, input.int());
-      return branch.type === 'null' ? null : { [counted(avroTypeName(branch))]: read(input, branch, isReadable) };
+      if (form === 'plain' && type.branches.filter((one) => one.type !== 'null').length === 1)
+        return read(input, branch, form);
+      return branch.type === 'null' ? null : { [counted(avroTypeName(branch))]: read(input, branch, form) };
     }
   }
 }
