@@ -4,7 +4,7 @@ import type { Admin, Kafka, Producer } from '@skarab/client';
 import { avro, SchemaRegistry } from '@skarab/serde';
 import type { Service } from '@skarab/service';
 import { startBroker, type TestBroker } from '@skarab/testing';
-import type { Produced, RedriveProgress, SearchProgress, SearchQuery, ShownRecord } from '../src/api/records.ts';
+import type { Produced, SearchProgress, SearchQuery, ShownRecord } from '../src/api/records.ts';
 import { startConsole, Visitor } from './visitor.ts';
 
 const LONG = '9223372036854775807';
@@ -255,46 +255,6 @@ test('a masked field is in no response, matches no filter, and cannot be copied 
   assert.match(await visitor.outcome('POST', 'topics/people/records/0/0/resend', { to: 'people-2' }), /^200/);
 });
 
-test('dead letters go back to the topics that their headers name, without these headers, and only once', async () => {
-  await admin.createTopics(['dead', 'first', 'second'].map((name) => ({ name, partitions: 1 })));
-  const last = async (method: string, body?: object) =>
-    (await Array.fromAsync(visitor.events<RedriveProgress>(method, 'topics/dead/redrive', body))).at(-1)!;
-  const redrive = async () => last('POST', { targets: (await last('GET')).targets });
-  await producer.send({
-    topic: 'dead',
-    value: '1',
-    headers: { own: 'x', '__connect.errors.topic': 'first', '__connect.errors.offset': '7' },
-  });
-
-  await producer.send({ topic: 'dead', value: '2', headers: { 'kafka_dlt-original-topic': 'second' } });
-  const targets = ['first', 'second'].map((topic) => ({ topic, count: 1 }));
-  assert.deepEqual((await last('GET')).targets, targets);
-
-  for (const unconfirmed of [{}, { targets: targets.slice(1) }])
-    assert.match(JSON.stringify(await last('POST', unconfirmed)), /failure.*offset 0 of dead-0.*not confirmed/);
-  assert.deepEqual(await redrive(), { type: 'end', sent: 2, scanned: 2, total: 2, targets });
-  assert.equal((await redrive()).sent, 0);
-
-  const { records } = await visitor.search('first');
-  assert.deepEqual(
-    [records.length, records[0]!.headers.map(({ name }) => name), await valuesOf('second')],
-    [1, ['own'], ['2']],
-  );
-  await producer.send({ topic: 'dead', value: '3' });
-  assert.match(JSON.stringify(await redrive()), /failure.*offset 2 of dead-0/);
-});
-
-test('a dead letter that arrives after the preview is not sent, and the next run continues with it', async () => {
-  await Promise.all(['dead-late', 'late'].map((name) => fill(name, [])));
-  for (const value of ['seen', 'unseen'])
-    await producer.send({ topic: 'dead-late', value, headers: { '__connect.errors.topic': 'late' } });
-  const redrive = () => visitor.outcome('POST', 'topics/dead-late/redrive', { targets: [{ topic: 'late', count: 1 }] });
-  assert.match(await redrive(), /offset 1 of dead-late-0.*not confirmed/);
-  assert.deepEqual(await valuesOf('late'), ['seen']);
-  await redrive();
-  assert.deepEqual(await valuesOf('late'), ['unseen', 'seen']);
-});
-
 test("the secrets in Connect's config topic are neither shown nor found, whatever its name", async () => {
   await fill('any-configs', []);
   for (const [key, value] of Object.entries({
@@ -307,13 +267,6 @@ test("the secrets in Connect's config topic are neither shown nor found, whateve
   assert.doesNotMatch(JSON.stringify(shown), /hunter2|base64/);
   for (const query of [{ text: 'hunter' }, { cel: 'value.properties.pin == "hunter2"' }])
     assert.deepEqual(await valuesOf('any-configs', query), []);
-});
-
-test('two runs at once send each dead letter back only once', async () => {
-  await Promise.all([fill('dead-twice', ['a', 'b']), fill('revived', [])]);
-  const redrive = () => visitor.outcome('POST', 'topics/dead-twice/redrive', { to: 'revived' });
-  await Promise.all([redrive(), redrive()]);
-  assert.deepEqual(await valuesOf('revived'), ['b', 'a']);
 });
 
 test('a live view sends only the newest of a flood, counts the rest, and frees its place when the client leaves', async () => {

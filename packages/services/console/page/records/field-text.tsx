@@ -1,7 +1,16 @@
 import type { Field } from '../../src/api/records.ts';
+import { compactTokens } from '../../src/core/json-text.ts';
+import { Tokens } from '../shared/json.tsx';
+import { currentRoute } from '../shared/route.ts';
 
 /** The maximum number of characters to put into a table cell. More would not be visible. */
 const PREVIEW_LENGTH = 240;
+/** A match after this many characters might not be visible, so the preview then begins shortly before it. */
+const LEAD_LENGTH = 30;
+
+export const isJsonField = ({ format }: Field): boolean => /^(json|schema|protobuf|msgpack)$/.test(format);
+
+export const searchedText = (): string | undefined => currentRoute().query['text'];
 
 /**
  * Returns the placeholder (`null`, `hidden` or `empty`) for a field that has no text to show, and undefined for any
@@ -12,14 +21,37 @@ export function placeholderFor({ format, text }: Field) {
   return word && <span class="absent">{word}</span>;
 }
 
-/**
- * Shows the start of a key or value in a table cell. A format tag distinguishes hex bytes and guessed integers from
- * strings with the same digits.
- */
-export const FieldPreview = ({ field }: { readonly field: Field }) =>
-  placeholderFor(field) ?? (
-    <>
-      {/^(bytes|int)/.test(field.format) && <span class="absent">{field.format}</span>}
-      {field.text.slice(0, PREVIEW_LENGTH)}
-    </>
+/** Distinguishes hexadecimal bytes and binary numbers from strings with the same digits. */
+export const FormatTag = ({ field: { format } }: { readonly field: Field }) =>
+  /^(bytes|int|float|double)/.test(format) && <span class="absent">{format}</span>;
+
+function excerptOf(tokens: readonly string[], marked: string | undefined): string[] {
+  const at = marked ? tokens.join('').indexOf(marked) : -1;
+  const start = at > 2 * LEAD_LENGTH ? at - LEAD_LENGTH : 0;
+  const excerpt = start > 0 ? ['…'] : [];
+  let position = 0;
+  for (const token of tokens) {
+    if (position >= start + PREVIEW_LENGTH) break;
+    if (position + token.length > start)
+      excerpt.push(token.slice(Math.max(0, start - position), start + PREVIEW_LENGTH - position));
+    position += token.length;
+  }
+  return excerpt;
+}
+
+/** Shows a key or value in a table cell. */
+export function FieldPreview({ field }: { readonly field: Field }) {
+  const [isJson, marked] = [isJsonField(field), searchedText()];
+  return (
+    placeholderFor(field) ?? (
+      <>
+        <FormatTag field={field} />
+        <Tokens
+          tokens={excerptOf(isJson ? compactTokens(field.text) : [field.text], marked)}
+          isJson={isJson}
+          marked={marked}
+        />
+      </>
+    )
   );
+}

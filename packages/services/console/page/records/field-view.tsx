@@ -1,27 +1,29 @@
 import { useState } from 'preact/hooks';
 import type { Field } from '../../src/api/records.ts';
+import { SHOWN_LENGTH } from '../../src/core/json-text.ts';
+import { download } from '../shared/download.ts';
 import { size } from '../shared/format.ts';
-import { Json } from '../shared/json.tsx';
+import { Json, Marked } from '../shared/json.tsx';
 import { Code } from '../shared/layout.tsx';
 import { notify } from '../shared/toast.tsx';
-import { placeholderFor } from './field-text.tsx';
+import { isJsonField, placeholderFor, searchedText } from './field-text.tsx';
+import { SchemaLink } from './schema-link.tsx';
 
 const FORMATS: Record<Field['format'], string> = {
   null: 'No bytes',
   text: 'Text',
   json: 'JSON',
   schema: 'Decoded by its schema',
-  int32: 'Perhaps a 32-bit integer',
-  int64: 'Perhaps a 64-bit integer',
+  protobuf: 'Protobuf',
+  msgpack: 'MessagePack',
+  int32: 'Read as a 32-bit integer',
+  int64: 'Read as a 64-bit integer',
+  float: 'Read as a float',
+  double: 'Read as a double',
+  uuid: 'UUID',
   bytes: 'Bytes',
   hidden: 'Hidden',
 };
-
-/**
- * The maximum number of characters or bytes of a field to show. A browser needs seconds to lay out a million
- * characters, and can crash with more.
- */
-const SHOWN_LENGTH = 200_000;
 
 function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
   const binary = atob(base64);
@@ -44,18 +46,13 @@ function textOf({ text, base64 = '' }: Field, form: string | undefined): string 
 /**
  * Downloads the field as a file: its raw bytes if `isStored` is set, otherwise its decoded and possibly masked text.
  */
-function download(name: string, { text, base64 }: Field, isStored: boolean): void {
-  const href = URL.createObjectURL(
-    new Blob([isStored ? bytesOf(base64!) : text], { type: 'application/octet-stream' }),
-  );
-  Object.assign(document.createElement('a'), { href, download: name }).click();
-  URL.revokeObjectURL(href);
-}
+const save = (name: string, { text, base64 }: Field, isStored: boolean): void =>
+  download(name, new Blob([isStored ? bytesOf(base64!) : text], { type: 'application/octet-stream' }));
 
 /** Shows a record's key or value, with buttons to choose the display form. */
 export function FieldView({ title, field }: { readonly title: string; readonly field: Field }) {
   const { format, base64, note } = field;
-  const isJson = format === 'json' || format === 'schema';
+  const isJson = isJsonField(field);
   const forms = [
     ...(isJson ? ['Formatted'] : []),
     ...(format === 'bytes' && base64 ? [] : ['Plain']),
@@ -80,7 +77,7 @@ export function FieldView({ title, field }: { readonly title: string; readonly f
       <div class="toolbar">
         <h3>{title}</h3>
         <small>
-          {FORMATS[format]}
+          {field.schemaId === undefined ? FORMATS[format] : <SchemaLink id={field.schemaId} />}
           {format !== 'null' && ` · ${size(field.size)}`}
         </small>
         <div class="actions small">
@@ -100,12 +97,19 @@ export function FieldView({ title, field }: { readonly title: string; readonly f
       {!isWhole && (
         <div class="toolbar">
           <small>This is only the beginning.</small>
-          <button type="button" onClick={() => download(title.toLowerCase(), field, isStored)}>
+          <button type="button" onClick={() => save(title.toLowerCase(), field, isStored)}>
             Download all
           </button>
         </div>
       )}
-      <Code>{placeholderFor(field) ?? (form === 'Formatted' ? <Json text={text} /> : text)}</Code>
+      <Code>
+        {placeholderFor(field) ??
+          (form === 'Formatted' ? (
+            <Json text={text} marked={searchedText()} />
+          ) : (
+            <Marked text={text} marked={searchedText()} />
+          ))}
+      </Code>
       {note && <small>{note}</small>}
     </section>
   );

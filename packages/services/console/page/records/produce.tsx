@@ -1,9 +1,10 @@
 import { useState } from 'preact/hooks';
-import type { NewField, NewRecord, Produced } from '../../src/api/records.ts';
+import type { Example, NewField, NewRecord, Produced } from '../../src/api/records.ts';
 import type { TopicDetails } from '../../src/api/topics.ts';
 import { ActionButton } from '../shared/action-button.tsx';
 import { request, urlOf } from '../shared/api.ts';
 import { Field, numberOf, parsePairs, type Values } from '../shared/fields.tsx';
+import { indented } from '../shared/json.tsx';
 import { ONCE, useLoaded } from '../shared/loaded.ts';
 import { useCluster } from '../shared/session.ts';
 
@@ -13,6 +14,7 @@ export const sentText = ({ topic, partition, offset }: Produced): string =>
 const fieldOf = (values: Values, name: string): NewField => ({
   format: values[`${name}Format`] as NewField['format'],
   text: values[name] ?? '',
+  message: values[`${name}Message`],
 });
 
 /**
@@ -21,27 +23,56 @@ const fieldOf = (values: Values, name: string): NewField => ({
  */
 function useFormat(subject: string) {
   const [chosen, choose] = useState<string>();
-  const { data } = useLoaded(useCluster().hasRegistry ? urlOf(['subjects', subject]) : undefined, ONCE);
-  return { initial: chosen ?? (data === undefined ? 'text' : 'schema'), onInput: choose };
+  const [message, setMessage] = useState<string>();
+  const url = useCluster().hasRegistry ? urlOf(['subjects', subject, 'examples']) : undefined;
+  const { data } = useLoaded<{ examples: Example[] }>(url, ONCE);
+  const format = chosen ?? (data === undefined ? 'text' : 'schema');
+  const examples = format === 'schema' ? (data?.examples ?? []) : [];
+  const example = (examples.find((one) => one.message === message) ?? examples[0])?.text;
+  return { format, choose, messages: examples.flatMap((one) => one.message ?? []), setMessage, example };
 }
 
 function Contents({ topic }: { readonly topic: string }) {
-  const [keyFormat, valueFormat] = [useFormat(`${topic}-key`), useFormat(`${topic}-value`)];
+  const [key, value] = [useFormat(`${topic}-key`), useFormat(`${topic}-value`)];
   const formats: Record<string, string> = { text: 'Text or JSON', base64: 'Bytes in Base64' };
   if (useCluster().hasRegistry) formats['schema'] = 'JSON, by the latest schema';
+  const fillIn = ({ currentTarget }: Event): void => {
+    ((currentTarget as HTMLButtonElement).form!.elements.namedItem('value') as HTMLTextAreaElement).value = indented(
+      value.example!,
+    );
+  };
 
   return (
     <>
-      <Field label="Key" name="key" placeholder="Null, if you leave it empty" />
-      {valueFormat.initial !== 'null' && <Field label="Value" name="value" type="lines" />}
+      <Field
+        label="Key"
+        name="key"
+        placeholder="Null, if you leave it empty"
+        hint={key.example && `For example: ${key.example}`}
+      />
+      {value.format !== 'null' && <Field label="Value" name="value" type="lines" placeholder={value.example} />}
+      {value.example && (
+        <div>
+          <button type="button" onClick={fillIn}>
+            Fill in an example
+          </button>
+        </div>
+      )}
       <div class="columns">
-        <Field label="Key format" name="keyFormat" options={formats} {...keyFormat} />
+        <Field label="Key format" name="keyFormat" options={formats} initial={key.format} onInput={key.choose} />
         <Field
           label="Value format"
           name="valueFormat"
           options={{ ...formats, null: 'Null, a tombstone' }}
-          {...valueFormat}
+          initial={value.format}
+          onInput={value.choose}
         />
+        {key.messages.length > 1 && (
+          <Field label="Key message" name="keyMessage" options={key.messages} onInput={key.setMessage} />
+        )}
+        {value.messages.length > 1 && (
+          <Field label="Value message" name="valueMessage" options={value.messages} onInput={value.setMessage} />
+        )}
       </div>
     </>
   );

@@ -6,10 +6,11 @@ import { request, urlOf } from '../shared/api.ts';
 import { Field, type Values } from '../shared/fields.tsx';
 import { time } from '../shared/format.ts';
 import { Icon } from '../shared/icon.tsx';
+import { Marked } from '../shared/json.tsx';
 import { ONCE, useLoaded } from '../shared/loaded.ts';
-import { linkWith, navigate } from '../shared/route.ts';
+import { currentRoute, linkWith, navigate } from '../shared/route.ts';
 import { WhenLoaded } from '../shared/states.tsx';
-import { placeholderFor } from './field-text.tsx';
+import { FormatTag, placeholderFor, searchedText } from './field-text.tsx';
 import { FieldView } from './field-view.tsx';
 import { sentText } from './produce.tsx';
 
@@ -19,7 +20,8 @@ const closed = (): string => linkWith({ record: undefined });
 export function RecordPanel({ topic, place }: { readonly topic: TopicDetails; readonly place: string }) {
   const [partition = '', offset = ''] = place.split('-');
   const path = ['topics', topic.name, 'records', partition, offset];
-  const loaded = useLoaded<ShownRecord>(urlOf(path), ONCE);
+  const { keyFormat, valueFormat, text } = currentRoute().query;
+  const loaded = useLoaded<ShownRecord>(urlOf(path, { keyFormat, valueFormat }), ONCE);
   const panel = useRef<HTMLElement>(null);
   useEffect(() => {
     const opener = document.activeElement as HTMLElement;
@@ -29,7 +31,7 @@ export function RecordPanel({ topic, place }: { readonly topic: TopicDetails; re
 
   const record = loaded.isStale ? undefined : loaded.data;
   // Memoize the content, because a live view renders five times a second and a record can be large.
-  const content = useMemo(() => record && <Content record={record} />, [record]);
+  const content = useMemo(() => record && <Content record={record} />, [record, text]);
   const resend = async ({ to }: Values) =>
     sentText(await request<Produced>('POST', urlOf([...path, 'resend']), { to }));
   const onKeyDown = ({ key, target }: KeyboardEvent) =>
@@ -78,8 +80,8 @@ const Content = ({ record: { timestamp, key, value, headers } }: { readonly reco
             <div key={index}>
               <dt>{name}</dt>
               <dd>
-                {/^(bytes|int)/.test(value.format) && <span class="absent">{value.format}</span>}
-                {placeholderFor(value) ?? value.text}
+                <FormatTag field={value} />
+                {placeholderFor(value) ?? <Marked text={value.text} marked={searchedText()} />}
               </dd>
             </div>
           ))}

@@ -1,23 +1,23 @@
-import { useEffect } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import type { ShownRecord } from '../../src/api/records.ts';
 import type { TopicDetails } from '../../src/api/topics.ts';
-import { sourceOf } from '../../src/core/dead-letter.ts';
-import { events, urlOf } from '../shared/api.ts';
-import { count, counted, time } from '../shared/format.ts';
+import { namesOrigin } from '../../src/core/dead-letter.ts';
+import { events, type RequestError, urlOf } from '../shared/api.ts';
+import { count, counted } from '../shared/format.ts';
 import { Badge } from '../shared/layout.tsx';
-import { currentRoute, linkWith, navigate } from '../shared/route.ts';
+import { currentRoute, linkWith } from '../shared/route.ts';
+import { useIsWritable } from '../shared/session.ts';
 import { Alert, Empty } from '../shared/states.tsx';
-import { FieldPreview } from './field-text.tsx';
+import { Export } from './export.tsx';
 import { RecordPanel } from './record-panel.tsx';
+import { RecordTable } from './record-table.tsx';
 import { Redrive } from './redrive.tsx';
 import { LIVE_LENGTH, type Search, useSearch } from './search.ts';
-import { SearchForm, searchQuery } from './search-form.tsx';
+import { columnsOf, SearchForm, searchQuery } from './search-form.tsx';
 
 const DEAD_LETTER_NAME = /(^|[._-])(dlq|dlt|dead)/i;
 
-const placeOf = ({ partition, offset }: ShownRecord): string => `${partition}-${offset}`;
-const isDeadLetter = ({ headers }: ShownRecord): boolean =>
-  sourceOf(headers.map(({ name, value }) => ({ key: name, value: value.text }))) !== undefined;
+const isDeadLetter = ({ headers }: ShownRecord): boolean => headers.some(({ name }) => namesOrigin(name));
 
 export function Records({ topic }: { readonly topic: TopicDetails }) {
   if (topic.operations.includes('READ')) return <ReadableRecords topic={topic} />;
@@ -33,6 +33,16 @@ function ReadableRecords({ topic }: { readonly topic: TopicDetails }) {
   const isLive = from === 'live';
   const search = useSearch(urlOf(['topics', topic.name, 'records'], searchQuery()), isLive);
   const { records, progress, failure, phase, restart } = search;
+  const [exportFailure, setExportFailure] = useState<RequestError>();
+  const [places, setPlaces] = useState<ReadonlySet<string>>(new Set());
+  const toggle = (place: string) => setPlaces(places.symmetricDifference(new Set([place])));
+  const canRedrive =
+    useIsWritable() && (DEAD_LETTER_NAME.test(topic.name) || places.size > 0 || records.some(isDeadLetter));
+  useEffect(() => {
+    const clear = () => setPlaces(new Set());
+    events.addEventListener('change', clear);
+    return () => events.removeEventListener('change', clear);
+  }, []);
   useEffect(() => {
     if (from !== undefined) return;
     // If the newest records are shown, repeat the search after each change. A record that the user has just produced
@@ -43,12 +53,14 @@ function ReadableRecords({ topic }: { readonly topic: TopicDetails }) {
 
   return (
     <>
-      <SearchForm onRepeat={restart} />
+      <SearchForm hasMasks={topic.maskedFields.length > 0} onRepeat={restart} />
+      {exportFailure && <Alert failure={exportFailure} />}
       {failure && <Alert failure={failure} retry={restart} />}
       <div class="toolbar">
         <Progress search={search} isLive={isLive} />
         <div class="actions">
-          {(DEAD_LETTER_NAME.test(topic.name) || records.some(isDeadLetter)) && <Redrive topic={topic.name} />}
+          {canRedrive && <Redrive topic={topic.name} records={places.size > 0 ? [...places] : undefined} />}
+          {!isLive && <Export topic={topic.name} onFailure={setExportFailure} />}
           {cursor && (
             <a class="button" href={linkWith({ cursor: undefined })}>
               First page
@@ -63,7 +75,11 @@ function ReadableRecords({ topic }: { readonly topic: TopicDetails }) {
       </div>
       <div class="records">
         {records.length > 0 ? (
-          <RecordTable records={records} />
+          <RecordTable
+            records={records}
+            columns={columnsOf()}
+            selection={canRedrive ? { places, toggle } : undefined}
+          />
         ) : (
           !failure && <NoRecords phase={phase} isLive={isLive} />
         )}
@@ -81,6 +97,7 @@ function Progress({
   readonly isLive: boolean;
 }) {
   const { scanned = 0, total, withheld = 0, matched = 0, failed = 0, firstFailure } = progress ?? {};
+  const { undecoded = 0, firstUndecoded, unread = [] } = progress ?? {};
   const isRunning = phase === 'running';
   const text = isLive
     ? `${count(matched)} matched of ${count(scanned)} new${matched > records.length ? `, of which at most ${LIVE_LENGTH} are shown` : ''}`
@@ -103,7 +120,18 @@ function Progress({
       {progress && <span class="quiet">{text}</span>}
       {withheld > 0 && (
         <span class="warning-text">
-          An open transaction hides {counted(withheld, 'newer offset')}. Choose “Uncommitted” to see more.
+          An open transaction hides {counted(withheld, 'newer offset')}. Choose “Uncommitted” in the options to see
+          more.
+        </span>
+      )}
+      {unread.length > 0 && (
+        <span class="warning-text">
+          Not searched: partition {unread.map(({ partition }) => partition).join(', ')} ({unread[0]!.reason}).
+        </span>
+      )}
+      {undecoded > 0 && (
+        <span class="warning-text">
+          The filter saw {counted(undecoded, 'value')} without decoding: {firstUndecoded}
         </span>
       )}
       {failed > 0 && (
@@ -125,51 +153,4 @@ function NoRecords({ phase, isLive }: { readonly phase: Search['phase']; readonl
   if (Object.values(searchQuery()).some(Boolean))
     return <Empty title="No record was found.">Change the start or the filters. The search is case-sensitive.</Empty>;
   return <Empty title="This topic has no records to show.">Produce one, or choose “Live” to wait for the first.</Empty>;
-}
-
-function RecordTable({ records }: { readonly records: readonly ShownRecord[] }) {
-  return (
-    <div class="card table">
-      <table aria-label="Records">
-        <thead>
-          <tr>
-            <th class="time">Time</th>
-            <th class="number partition">Partition</th>
-            <th class="number offset">Offset</th>
-            <th class="key">Key</th>
-            <th>Value</th>
-          </tr>
-        </thead>
-        <tbody>
-          {records.map((record) => {
-            const place = placeOf(record);
-            const link = linkWith({ record: place });
-
-            return (
-              // Clicking anywhere in the row opens the record. Keyboard users get the link in the offset cell.
-              <tr
-                key={place}
-                aria-current={place === currentRoute().query['record']}
-                onClick={({ target }) => (target as Element).closest('a') ?? navigate(link)}
-              >
-                <td class="time">{time(record.timestamp)}</td>
-                <td class="number partition">{record.partition}</td>
-                <td class="number">
-                  <a href={link} aria-label={`Offset ${record.offset} of partition ${record.partition}`}>
-                    {record.offset}
-                  </a>
-                </td>
-                <td class="code">
-                  <FieldPreview field={record.key} />
-                </td>
-                <td class="code">
-                  <FieldPreview field={record.value} />
-                </td>
-              </tr>
-            );
-          })}
-        </tbody>
-      </table>
-    </div>
-  );
 }

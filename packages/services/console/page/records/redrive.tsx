@@ -1,89 +1,199 @@
 import { useEffect, useState } from 'preact/hooks';
-import type { RedriveProgress, RedriveTarget } from '../../src/api/records.ts';
+import type { LetterGroup, RedriveProgress, RedriveRequest } from '../../src/api/redrive.ts';
 import { ActionButton } from '../shared/action-button.tsx';
-import { type RequestError, streamEvents, toRequestError, urlOf } from '../shared/api.ts';
+import { RequestError, streamEvents, toRequestError, urlOf } from '../shared/api.ts';
 import { Field, type Values } from '../shared/fields.tsx';
-import { counted } from '../shared/format.ts';
+import { count, counted } from '../shared/format.ts';
+import { Alert } from '../shared/states.tsx';
+import { Table } from '../shared/table.tsx';
+
+interface Props {
+  readonly topic: string;
+  /** The records that the user has selected in the list, as `PARTITION-OFFSET`; undefined for all. */
+  readonly records: readonly string[] | undefined;
+}
+
+const TYPING_MS = 300;
+
+const nameOf = ({ topic, reason }: LetterGroup): string => JSON.stringify([topic, reason]);
+const reasonText = ({ reason }: LetterGroup): string =>
+  reason === null ? 'Other reasons' : reason || 'No reason given';
 
 /** The dialog that redrives a dead letter queue (DLQ): it sends the records back to their source topics. */
-export function Redrive({ topic }: { readonly topic: string }) {
+export function Redrive({ topic, records }: Props) {
   const [progress, setProgress] = useState<RedriveProgress>();
-  const [targets, setTargets] = useState<readonly RedriveTarget[]>();
-  const url = urlOf(['topics', topic, 'redrive']);
+  // After a run that has left records behind, the dialog stays open with a new preview.
+  const [round, setRound] = useState(0);
 
-  const run = async ({ to }: Values, signal: AbortSignal): Promise<string> => {
-    if (!to && targets === undefined) throw new Error('Wait for the list of target topics, or name a topic.');
-    let sent = 0;
+  const run = async (values: Values, signal: AbortSignal): Promise<string> => {
+    if (values['request'] === undefined) throw new Error('The preview shows no record to send.');
+    let last: RedriveProgress | undefined;
+    const sentText = (): string => `Sent ${counted(last?.sent ?? 0, 'record')} back.`;
     signal.addEventListener('abort', () => setProgress(undefined));
     try {
-      for await (const event of streamEvents<RedriveProgress>('POST', url, to ? { to } : { targets }, signal)) {
-        setProgress(event);
-        sent = event.sent;
-      }
+      const url = urlOf(['topics', topic, 'redrive']);
+      for await (last of streamEvents<RedriveProgress>('POST', url, JSON.parse(values['request']), signal))
+        setProgress(last);
     } catch (error) {
-      if (!signal.aborted) throw error;
-      return `Stopped after at least ${counted(sent, 'record')}.`;
+      if (signal.aborted) return `Stopped after at least ${counted(last?.sent ?? 0, 'record')}.`;
+      const { message, advice } = toRequestError(error);
+      setRound(round + 1);
+      throw new RequestError({ message, advice: `${advice ?? ''} ${sentText()}` });
     }
-    return `Sent ${counted(sent, 'record')} back.`;
+    if (last!.rejectedCount <= Number(values['rejected'])) return sentText();
+    setRound(round + 1);
+    const message = `${sentText()} ${counted(last!.rejectedCount, 'record')} could not be sent.`;
+    throw new RequestError({ message, advice: 'They are listed above. Remove the cause, and send back again.' });
   };
 
   return (
     <ActionButton
-      label="Send back"
-      title={`Send the dead letters of ${topic} back`}
+      label={records ? `Send ${count(records.length)} back` : 'Send back'}
+      confirm="Send back"
+      title={`Send ${records ? 'the selected' : 'the'} dead letters of ${topic} back`}
+      isWide
       run={run}
-      effect="Each record that was not sent back before is copied to the topic that its headers name, whatever the search shows. The dead letters stay here. Closing this dialog stops the work."
+      effect="Each record in the preview is copied to its topic and partition in a transaction, and is never sent back again. The dead letters stay here. Closing this dialog stops the work."
     >
-      <Preview url={url} targets={targets} onTargets={setTargets} />
-      <Field label="Topic" name="to" placeholder="The ones listed above" />
-      {progress && (
+      <Choices topic={topic} records={records} round={round} />
+      {progress?.type === 'progress' && (
         <div class="progress">
           <progress aria-label="Sending" value={progress.scanned} max={progress.total || 1} />{' '}
           {counted(progress.sent, 'record')} sent
         </div>
       )}
+      {progress && <Rejected progress={progress} verb="were not sent" />}
     </ActionButton>
   );
 }
 
-interface PreviewProps {
-  readonly url: string;
-  /** The target topics with their record counts. It is undefined until the preview has finished. */
-  readonly targets: readonly RedriveTarget[] | undefined;
-  onTargets(targets: readonly RedriveTarget[] | undefined): void;
-}
+/** Scans the DLQ, and shows what would be sent. The form submits exactly what this preview shows. */
+function Choices({ topic, records, round }: Props & { readonly round: number }) {
+  const [to, setTo] = useState('');
+  const [excluded, setExcluded] = useState<ReadonlySet<string>>(new Set());
+  const [state, setState] = useState<{ key?: string; preview?: RedriveProgress; failure?: RequestError }>({});
+  const url = urlOf(['topics', topic, 'redrive'], { to, records: records?.join() });
+  const key = `${round} ${url}`;
 
-/** Scans the DLQ and lists the topics that its records would be sent to, so that the user can confirm them. */
-function Preview({ url, targets, onTargets }: PreviewProps) {
-  const [state, setState] = useState<{ progress?: RedriveProgress; failure?: RequestError }>({});
   useEffect(() => {
     const closed = new AbortController();
     const load = async (): Promise<void> => {
-      for await (const progress of streamEvents<RedriveProgress>('GET', url, undefined, closed.signal)) {
-        setState({ progress });
-        if (progress.type === 'end') onTargets(progress.targets);
-      }
+      for await (const preview of streamEvents<RedriveProgress>('GET', url, undefined, closed.signal))
+        setState({ key, preview });
     };
-    load().catch((error: unknown) => setState({ failure: toRequestError(error) }));
+    const fail = (error: unknown) => closed.signal.aborted || setState({ key, failure: toRequestError(error) });
+    const timer = setTimeout(() => void load().catch(fail), to ? TYPING_MS : 0);
     return () => {
+      clearTimeout(timer);
       closed.abort();
-      onTargets(undefined);
     };
-  }, [url]);
+  }, [key]);
 
-  const { progress, failure } = state;
-  if (failure !== undefined) return <p>{`${failure.message} ${failure.advice ?? ''}`}</p>;
-  if (targets === undefined)
-    return <progress aria-label="Finding the targets" value={progress?.scanned ?? 0} max={progress?.total || 1} />;
-  if (targets.length === 0) return <p>All records have been sent back.</p>;
+  const { preview, failure } = state.key === key ? state : {};
+  const toggle = (group: LetterGroup) => setExcluded(excluded.symmetricDifference(new Set([nameOf(group)])));
   return (
-    <div>
-      <p>The producers of the records can forge these headers. Check each topic:</p>
-      <ul>
-        {targets.map(({ topic, count }) => (
-          <li key={topic}>{`${counted(count, 'record')} to ${topic}`}</li>
-        ))}
-      </ul>
-    </div>
+    <>
+      {failure ? (
+        <Alert failure={failure} />
+      ) : preview?.type === 'end' ? (
+        <Preview preview={preview} choice={{ to: to || undefined, records }} excluded={excluded} toggle={toggle} />
+      ) : (
+        <progress aria-label="Reading the dead letters" value={preview?.scanned ?? 0} max={preview?.total || 1} />
+      )}
+      <Field
+        label="Topic"
+        name="to"
+        placeholder="The one that each record’s headers name"
+        hint="The producers of the records can forge these headers, so check each topic above."
+        onInput={setTo}
+      />
+    </>
   );
 }
+
+interface PreviewProps {
+  readonly preview: RedriveProgress;
+  readonly choice: Pick<RedriveRequest, 'to' | 'records'>;
+  readonly excluded: ReadonlySet<string>;
+  toggle(group: LetterGroup): void;
+}
+
+function Preview({ preview, choice, excluded, toggle }: PreviewProps) {
+  const { groups, until, sentBefore, withoutPartition, unread, withheld } = preview;
+  const isSelected = (group: LetterGroup): boolean => !excluded.has(nameOf(group));
+  const targets = Array.from(
+    Map.groupBy(groups.filter(isSelected), ({ topic }) => topic),
+    ([topic, those]) => ({ topic, count: those.reduce((sum, group) => sum + group.count, 0) }),
+  );
+  const request: RedriveRequest = {
+    ...choice,
+    until,
+    targets,
+    groups: groups.map((group) => ({ topic: group.topic, reason: group.reason, isSelected: isSelected(group) })),
+  };
+  const notes = [
+    sentBefore > 0 && `Sent back before, and left out: ${counted(sentBefore, 'record')}.`,
+    withoutPartition > 0 &&
+      `The key chooses the partition of ${counted(withoutPartition, 'record')}, because the headers name none of that topic.`,
+    withheld > 0 && `An open transaction hides ${counted(withheld, 'newer offset')}.`,
+    ...unread.map(({ partition, reason }) => `Partition ${partition} is left out: ${reason}.`),
+  ].filter(Boolean);
+
+  return (
+    <>
+      {targets.length > 0 && <input type="hidden" name="request" value={JSON.stringify(request)} />}
+      <input type="hidden" name="rejected" value={preview.rejectedCount} />
+      {groups.length > 0 && (
+        <Table
+          noun="dead letters"
+          rows={groups}
+          keyOf={nameOf}
+          columns={[
+            {
+              title: 'Send',
+              kind: 'actions',
+              cell: (group) => (
+                <input
+                  type="checkbox"
+                  aria-label={`Send to ${group.topic}: ${reasonText(group)}`}
+                  checked={isSelected(group)}
+                  onChange={() => toggle(group)}
+                />
+              ),
+            },
+            { title: 'Records', kind: 'number', cell: (group) => count(group.count) },
+            { title: 'To', cell: ({ topic }) => topic },
+            { title: 'Reason of the failure', kind: 'code', cell: reasonText },
+          ]}
+        />
+      )}
+      <strong>
+        {targets.map(({ topic, count }) => `${counted(count, 'record')} to ${topic}`).join(', ') || 'Nothing to send'}
+      </strong>
+      {notes.length > 0 && <small>{notes.join(' ')}</small>}
+      <Rejected progress={preview} verb="cannot be sent" />
+    </>
+  );
+}
+
+const Rejected = ({
+  progress: { rejected, rejectedCount },
+  verb,
+}: {
+  readonly progress: RedriveProgress;
+  readonly verb: string;
+}) =>
+  rejectedCount > 0 && (
+    <details open={rejectedCount <= 3}>
+      <summary class="warning-text">
+        Records that {verb}: {count(rejectedCount)}
+      </summary>
+      <ul>
+        {rejected.map(({ partition, offset, reason }) => (
+          <li key={`${partition}-${offset}`}>
+            <small>{`Partition ${partition}, offset ${offset}: ${reason}`}</small>
+          </li>
+        ))}
+      </ul>
+    </details>
+  );

@@ -36,7 +36,7 @@ export function toRequestError(error: unknown): RequestError {
   return new RequestError(isLost ? UNREACHABLE : { message: (error as Error).message });
 }
 
-async function send(method: string, url: string, body: unknown, signal: AbortSignal | null): Promise<Response> {
+export async function send(method: string, url: string, body: unknown, signal: AbortSignal | null): Promise<Response> {
   const headers = { 'content-type': 'application/json', 'x-skarab-confirmed': 'true' };
   const content = method === 'GET' ? {} : { headers, body: JSON.stringify(body ?? {}) };
   const response = await fetch(url, { method, signal, ...content });

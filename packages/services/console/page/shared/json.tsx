@@ -1,41 +1,60 @@
-/**
- * Pretty-prints JSON by rearranging its tokens. It does not parse the JSON, because that would round long numbers and
- * drop duplicate keys.
- */
+/** Shows text and JSON with syntax highlighting, and marks the matches of a search. */
+import { indentedTokens } from '../../src/core/json-text.ts';
 
-const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:"]+/g;
-const MAX_DEPTH = 40;
-/** JSON above this size is shown without syntax highlighting, because each highlighted token is a DOM element. */
-const MAX_COLOURED = 10_000;
+/** Above this, there is no highlighting, because each highlighted token and each mark is a DOM element. */
+const MAX_ELEMENTS = 10_000;
 
-/** Returns the JSON's tokens, with line breaks and indentation inserted between them. */
-function layOutJson(json: string): string[] {
-  let depth = 0;
-  const newLine = (step: number): string => {
-    depth += step;
-    return `\n${'  '.repeat(Math.max(0, Math.min(MAX_DEPTH, depth)))}`;
-  };
-  return (json.match(TOKEN) ?? []).flatMap((token) => {
-    if (token === '{' || token === '[') return [token, newLine(1)];
-    if (token === '}' || token === ']') return [newLine(-1), token];
-    if (token === ',') return [token, newLine(0)];
-    return token === ':' ? ': ' : token;
-  });
+export const indented = (json: string): string => indentedTokens(json).join('');
+
+/** Returns the positions at which matches begin and end, in turn. */
+function boundsOf(text: string, wanted: string): number[] {
+  const bounds: number[] = [];
+  let at = wanted === '' ? -1 : text.indexOf(wanted);
+  for (; at >= 0 && bounds.length < MAX_ELEMENTS; at = text.indexOf(wanted, at + wanted.length))
+    bounds.push(at, at + wanted.length);
+  return bounds;
 }
 
-export const indented = (json: string): string => layOutJson(json).join('');
+interface TokensProps {
+  readonly tokens: readonly string[];
+  readonly isJson: boolean;
+  /** The string to mark. It may span several tokens. */
+  readonly marked?: string | undefined;
+}
 
-export function Json({ text }: { readonly text: string }) {
-  const tokens = layOutJson(text);
-  if (tokens.length > MAX_COLOURED) return <>{tokens.join('')}</>;
-  const coloured = tokens.map((token, index) => {
-    if (!/^["\w-]/.test(token)) return token;
-    const kind = tokens[index + 1] === ': ' ? 'name' : token.startsWith('"') ? 'string' : 'literal';
+export function Tokens({ tokens, isJson, marked = '' }: TokensProps) {
+  const text = tokens.join('');
+  const bounds = boundsOf(text, marked);
+  const isColoured = isJson && tokens.length <= MAX_ELEMENTS;
+  let [position, passed] = [0, 0];
+
+  const partsOf = (token: string) => {
+    const parts = [];
+    for (const end = position + token.length; position < end; ) {
+      while (bounds[passed]! <= position) passed++;
+      const part = text.slice(position, Math.min(end, bounds[passed] ?? end));
+      parts.push(passed % 2 === 1 ? <mark key={position}>{part}</mark> : part);
+      position += part.length;
+    }
+    return parts;
+  };
+
+  const nodes = (isColoured ? tokens : [text]).map((token, index) => {
+    if (!isColoured || !/^["\w-]/.test(token)) return partsOf(token);
+    const kind = tokens[index + 1]?.startsWith(':') ? 'name' : token.startsWith('"') ? 'string' : 'literal';
     return (
       <span key={index} class={`json-${kind}`}>
-        {token}
+        {partsOf(token)}
       </span>
     );
   });
-  return <>{coloured}</>;
+  return <>{nodes}</>;
 }
+
+export const Marked = ({ text, marked }: { readonly text: string; readonly marked: string | undefined }) => (
+  <Tokens tokens={[text]} isJson={false} marked={marked} />
+);
+
+export const Json = ({ text, marked }: { readonly text: string; readonly marked?: string | undefined }) => (
+  <Tokens tokens={indentedTokens(text)} isJson marked={marked} />
+);

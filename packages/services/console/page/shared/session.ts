@@ -11,6 +11,11 @@ export const SessionContext = createContext<Session>(undefined as never);
 export const useCluster = (): ClusterSummary =>
   useContext(SessionContext).clusters.find(({ name }) => name === currentRoute().cluster)!;
 
+export function useIsWritable(): boolean {
+  const [session, cluster] = [useContext(SessionContext), useCluster()];
+  return !session.isReadOnly && !cluster.isReadOnly;
+}
+
 /** Returns whether the ACLs allow the user to perform an operation on the cluster. */
 export function useClusterPermission(operation: string): boolean {
   const { isReadOnly } = useContext(SessionContext);

@@ -1,6 +1,12 @@
 import type { Failure } from './common.ts';
 
 /**
+ * A decoder that the user can choose. Numbers are big-endian, as Kafka's serializers write them. `protobuf` needs no
+ * schema, and shows field numbers instead of names.
+ */
+export type Decoder = 'text' | 'bytes' | 'int32' | 'int64' | 'float' | 'double' | 'uuid' | 'protobuf' | 'msgpack';
+
+/**
  * A record's key, value, or header value. Display `text` as it is, because parsing it as JSON would round long numbers.
  */
 export interface Field {
@@ -8,21 +14,27 @@ export interface Field {
    * How `text` was derived:
    *
    * - `schema`: JSON, decoded with the schema registry.
-   * - `int32` and `int64`: guessed from the size.
+   * - `protobuf` and `msgpack`: JSON, decoded from that format.
+   * - `int32`, `int64` and `double`: guessed from the size, unless the user has chosen them.
    * - `bytes`: hexadecimal digits.
    */
-  readonly format: 'null' | 'text' | 'json' | 'schema' | 'int32' | 'int64' | 'bytes' | 'hidden';
+  readonly format: Decoder | 'null' | 'json' | 'schema' | 'hidden';
   readonly text: string;
   readonly size: number;
   /** Whether `text` has been truncated for a list. Requesting the single record returns all of it. */
   readonly isShortened?: boolean | undefined;
-  /** Explains why the field was not decoded with the schema registry, or why it is hidden. */
+  /** The ID of the schema with which the field was decoded, unless a header has named the schema. */
+  readonly schemaId?: number | undefined;
+  /** Explains why the field was not decoded, or why it is hidden. */
   readonly note?: string | undefined;
   /** The raw bytes. They are only included for a single record, and only if its topic has no masked fields. */
   readonly base64?: string | undefined;
 }
 
-/** A record as the user may see it. `GET C/topics/TOPIC/records/PARTITION/OFFSET` returns a single one. */
+/**
+ * A record as the user may see it. `GET C/topics/TOPIC/records/PARTITION/OFFSET` returns a single one, and takes
+ * `Decoders` as its query.
+ */
 export interface ShownRecord {
   readonly partition: number;
   readonly offset: number;
@@ -34,19 +46,48 @@ export interface ShownRecord {
    * truncated.
    */
   readonly headers: readonly { readonly name: string; readonly value: Field }[];
+  /** The values of the search's `columns`: a string as it is, another value as JSON, or null if it is missing. */
+  readonly cells?: readonly (string | null)[];
+}
+
+/**
+ * `protobuf:NAME` is a message of `protobuf.directory`. `GET C/topics/TOPIC/decoders` returns their full names as
+ * `{ messages }`.
+ */
+export type DecoderChoice = Decoder | `protobuf:${string}`;
+
+/** By default, the console uses the schema registry or guesses. A topic with masked fields allows no other choice. */
+export interface Decoders {
+  readonly keyFormat?: DecoderChoice | undefined;
+  readonly valueFormat?: DecoderChoice | undefined;
+}
+
+/**
+ * The `format` of `GET C/topics/TOPIC/export`, which also takes a `SearchQuery` with a `limit` of up to 100,000, and
+ * returns the matches as a file. If records may be missing, the last line says `incomplete` and why.
+ */
+export type ExportFormat = 'jsonl' | 'csv';
+
+export interface UnreadPartition {
+  readonly partition: number;
+  readonly reason: string;
 }
 
 /**
  * The query of `GET C/topics/TOPIC/records`. The response is NDJSON, with one `SearchEvent` per line. Abort the request
  * to stop the search.
  */
-export interface SearchQuery {
+export interface SearchQuery extends Decoders {
   /**
    * Where the search starts. `newest` searches backwards, `live` follows new records forever, and `offset` and `time`
    * search forwards from `at`. Default: newest.
    */
   readonly from?: 'newest' | 'oldest' | 'offset' | 'time' | 'live' | undefined;
   readonly at?: number | undefined;
+  /** The latest timestamp that matches. A live view has none. */
+  readonly until?: number | undefined;
+  /** Paths of fields to return as `cells`, with commas between them, such as `value.id,headers.source`. */
+  readonly columns?: string | undefined;
   readonly partition?: number | undefined;
   /** A case-sensitive string that the key, the value or a header must contain. */
   readonly text?: string | undefined;
@@ -90,6 +131,11 @@ export interface SearchProgress {
    */
   readonly failed: number;
   readonly firstFailure: string | undefined;
+  /** The number of values that the filters have seen without decoding, for example because a schema is unknown. */
+  readonly undecoded: number;
+  readonly firstUndecoded: string | undefined;
+  /** The partitions that could not be searched, or only in part. */
+  readonly unread: readonly UnreadPartition[];
   /** The cursor for the next page. It is only set in the `end` event, and only if there may be more matches. */
   readonly cursor?: string | undefined;
 }
@@ -100,6 +146,17 @@ export interface SearchProgress {
  */
 export interface NewField {
   readonly format: 'null' | 'text' | 'schema' | 'base64';
+  readonly text: string;
+  /** The full name of the message, for a Protobuf schema. Default: its first message. */
+  readonly message?: string | undefined;
+}
+
+/**
+ * A value in the shape of the latest schema, as JSON. `GET C/subjects/SUBJECT/examples` returns `{ examples }`, with
+ * one for each message of a Protobuf schema.
+ */
+export interface Example {
+  readonly message: string | undefined;
   readonly text: string;
 }
 
@@ -119,28 +176,4 @@ export interface Produced {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
-}
-
-/**
- * A progress event of a redrive, which sends the records of a DLQ back. A redrive continues after the last record that
- * an earlier redrive has sent. There are three requests to `C/topics/TOPIC/redrive`:
- *
- * - `GET` is a preview. Its last event has the `targets` to confirm.
- * - `POST` with `{ targets }` sends the records to the topics that their headers name.
- * - `POST` with `{ to: TOPIC }` sends all records to one topic.
- *
- * The responses are NDJSON. Each line has one of these events or a `failure`.
- */
-export interface RedriveProgress {
-  readonly type: 'progress' | 'end';
-  readonly sent: number;
-  readonly scanned: number;
-  readonly total: number;
-  readonly targets: readonly RedriveTarget[];
-}
-
-export interface RedriveTarget {
-  readonly topic: string;
-  /** How many records the topic gets. */
-  readonly count: number;
 }

@@ -20,6 +20,12 @@ export interface SchemaVersion {
   readonly schema: string;
 }
 
+/** A version that has a schema ID. `GET C/schema-ids/ID` returns `{ uses: SchemaUse[] }`. */
+export interface SchemaUse {
+  readonly subject: string;
+  readonly version: number;
+}
+
 /** A row of `GET C/connectors`, which returns a `Page`. */
 export interface ConnectorRow {
   readonly name: string;

@@ -1,6 +1,6 @@
 import type { Config, Series } from './common.ts';
 
-export type TopicOwner = 'Kafka' | 'Connect' | 'Streams' | 'Schema Registry';
+export type TopicOwner = 'Kafka' | 'Connect' | 'Streams' | 'Schema Registry' | 'Console';
 
 export interface Throughput {
   /** How fast the end offsets have grown in the last minute. It is undefined until the console has two samples. */

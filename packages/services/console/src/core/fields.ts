@@ -17,7 +17,7 @@ const CONTROL = /[\0-\x08\x0e-\x1a\x1c-\x1f]/;
 export const MAX_DECODED_SIZE = 16 << 20;
 
 /**
- * Guesses a field's format from its bytes: JSON, text, an integer, or raw bytes. `parse` must throw for a string that
+ * Guesses a field's format from its bytes: JSON, text, a number, or raw bytes. `parse` must throw for a string that
  * is not JSON.
  */
 export function guessField(bytes: Buffer | null, parse: (text: string) => unknown = JSON.parse): Field {
@@ -29,9 +29,15 @@ export function guessField(bytes: Buffer | null, parse: (text: string) => unknow
   if (text !== undefined && isJson(text, parse)) return { format: 'json', text, size };
   if (text !== undefined && !CONTROL.test(text)) return { format: 'text', text, size };
   if (size === 4) return { format: 'int32', text: String(bytes.readInt32BE()), size };
+  if (size === 8 && isLikelyDouble(bytes.readDoubleBE()))
+    return { format: 'double', text: String(bytes.readDoubleBE()), size };
   if (size === 8) return { format: 'int64', text: String(bytes.readBigInt64BE()), size };
   return { format: 'bytes', text: bytes.toString('hex'), size };
 }
+
+/** The bits of an ordinary integer make an extreme double, and random bits make one with many digits. */
+const isLikelyDouble = (value: number): boolean =>
+  Math.abs(value) > 1e-9 && Math.abs(value) < 1e15 && Number(value.toPrecision(12)) === value;
 
 /** Whether the string is a JSON object or array. Scalars don't count, so that `42` is shown as plain text. */
 function isJson(text: string, parse: (text: string) => unknown): boolean {
@@ -44,7 +50,8 @@ function isJson(text: string, parse: (text: string) => unknown): boolean {
   }
 }
 
-export const isStructured = ({ format }: Pick<Field, 'format'>): boolean => format === 'json' || format === 'schema';
+export const isStructured = ({ format }: Pick<Field, 'format'>): boolean =>
+  format === 'json' || format === 'schema' || format === 'protobuf' || format === 'msgpack';
 
 export const hidden = ({ format, size }: Field, note: string): Field =>
   format === 'null' ? guessField(null) : { format: 'hidden', text: MASK, size, note };
@@ -58,4 +65,4 @@ export const shortened = (field: Field): Field =>
 
 /** Returns the schema ID if the bytes start with Confluent's wire format header, otherwise undefined. */
 export const schemaIdOf = (bytes: Buffer): number | undefined =>
-  (bytes.length >= 5 && bytes[0] === 0 && bytes.readInt32BE(1)) || undefined;
+  (bytes.length >= 5 && bytes[0] === 0 && Math.max(0, bytes.readInt32BE(1))) || undefined;

@@ -6,6 +6,7 @@ const DEFAULT_NAMES: readonly (readonly [RegExp, TopicOwner])[] = [
   [/(^|[._-])connect[._-](.+[._-])?(configs?|offsets?|status(es)?)$/, 'Connect'],
   [/^mm2-.+\.internal$|\.checkpoints\.internal$/, 'Connect'],
   [/.-.+-(changelog|repartition)$/, 'Streams'],
+  [/^__skarab-redrive-/, 'Console'],
   [/^__/, 'Kafka'],
 ];
 

@@ -3,6 +3,7 @@
  * expression can run for hours, so only a worker thread may use this file.
  */
 import { type CelInput, CelScalar, celEnv, celFunc, isCelError, parse, plan } from '@bufbuild/cel';
+import { strings } from '@bufbuild/cel/ext';
 import { VARIABLES } from './cel-values.ts';
 import type { FilterRecord, Variable } from './record-batch.ts';
 
@@ -20,6 +21,8 @@ const ALLOCATING = [
   ['bytes', [STRING], BYTES],
   ['string', [BYTES], STRING],
 ] as const;
+/** The functions of CEL's strings extension whose result is no larger than their input. */
+const STRING_FUNCTIONS = /^(charAt|indexOf|lastIndexOf|lowerAscii|upperAscii|split|substring|trim)$/;
 const MAX_ALLOCATED_LENGTH = 8 << 20;
 const MAX_REASON_LENGTH = 200;
 
@@ -27,15 +30,18 @@ const standard = celEnv().funcs;
 /** The total length of the strings and bytes that the current CEL evaluation has allocated. */
 let allocatedLength = 0;
 const environment = celEnv({
-  funcs: ALLOCATING.map(([name, parameters, result]) =>
-    celFunc(name, parameters, result, (...values: (string | Uint8Array)[]) => {
-      for (const { length } of values) allocatedLength += length;
-      if (allocatedLength > MAX_ALLOCATED_LENGTH) throw new Error('the filter builds too much text');
-      const value = standard.find(name)!.call(0, undefined, values);
-      if (isCelError(value)) throw value;
-      return value as string | Uint8Array;
-    }),
-  ),
+  funcs: [
+    ...strings.filter(({ name }) => STRING_FUNCTIONS.test(name)),
+    ...ALLOCATING.map(([name, parameters, result]) =>
+      celFunc(name, parameters, result, (...values: (string | Uint8Array)[]) => {
+        for (const { length } of values) allocatedLength += length;
+        if (allocatedLength > MAX_ALLOCATED_LENGTH) throw new Error('the filter builds too much text');
+        const value = standard.find(name)!.call(0, undefined, values);
+        if (isCelError(value)) throw value;
+        return value as string | Uint8Array;
+      }),
+    ),
+  ],
 });
 
 export class CelProgram {
@@ -46,15 +52,19 @@ export class CelProgram {
   /** @throws Error with a message for the user, if the expression is invalid or uses no record variable. */
   constructor(expression: string) {
     const all = Object.keys(VARIABLES) as Variable[];
+    let unknown: string | undefined;
     try {
       const parsed = parse(expression);
-      const names = namesIn(parsed.expr);
+      const names = nodesIn(parsed.expr, 'identExpr').map(({ name }) => name);
+      const calls = nodesIn(parsed.expr, 'callExpr').map((call) => call.function!);
+      unknown = calls.find((name) => /^[a-z]/i.test(name) && environment.funcs.find(name) === undefined);
       this.#run = plan(environment, parsed);
       this.variables = all.filter((name) => names.includes(name));
     } catch (error) {
       throw new Error(`The filter is not valid CEL: ${(error as Error).message}`);
     }
     if (this.variables.length === 0) throw new Error(`The filter uses none of ${all.join(', ')}.`);
+    if (unknown !== undefined) throw new Error(`The filter calls ${unknown}, which is not a known function.`);
   }
 
   /**
@@ -75,9 +85,9 @@ export class CelProgram {
   }
 }
 
-/** Returns the identifiers in a syntax tree. */
-function namesIn(tree: unknown): string[] {
+/** Returns the nodes of one kind in a syntax tree. */
+function nodesIn(tree: unknown, kind: string): { readonly name?: string; readonly function?: string }[] {
   if (typeof tree !== 'object' || tree === null) return [];
-  const node = tree as { readonly case?: string; readonly value: { readonly name: string } };
-  return node.case === 'identExpr' ? [node.value.name] : Object.values(tree).flatMap(namesIn);
+  const node = tree as { readonly case?: string; readonly value: object };
+  return [...(node.case === kind ? [node.value] : []), ...Object.values(tree).flatMap((part) => nodesIn(part, kind))];
 }

@@ -28,6 +28,7 @@ function inputOf(given: FilterField): CelInput {
   const field = given === null || given instanceof Uint8Array ? guessField(given, keep) : given;
   if (field.format === 'null') return null;
   if (field.format === 'int32' || field.format === 'int64') return BigInt(field.text);
+  if (field.format === 'float' || field.format === 'double') return Number(field.text);
   if (!isStructured(field)) return field.text;
   let exact: unknown;
   const exactly = (): unknown => (exact ??= parseExactJson(field.text));

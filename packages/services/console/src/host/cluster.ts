@@ -4,13 +4,14 @@ import { ConfigError } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 import type { OptionsOf, SettingsOf } from '@skarab/config/settings';
 import { ANONYMOUS_CALLER, type Caller } from '@skarab/http';
-import { JsonCodec, SchemaRegistry } from '@skarab/serde';
+import { JsonCodec, type ProtoFiles, SchemaRegistry } from '@skarab/serde';
 import type { ServiceContext } from '@skarab/service';
 import { type CallerClient, CallerClients, type CallerClientsOptions } from '@skarab/service/callers';
 import type { ClusterSummary } from '../api/common.ts';
 import { Masks } from '../core/masks.ts';
 import type { clusterSettings, consoleSettings } from '../server/console-settings.ts';
 import { ClusterView } from './cluster-view.ts';
+import { loadProtoFiles } from './proto-directory.ts';
 import { RestService, splitCredentials } from './rest-service.ts';
 import { Sampler } from './sampler.ts';
 
@@ -33,6 +34,7 @@ const USER_LINGER_MS = 60_000;
 export class Cluster {
   readonly name: string;
   readonly registry: { readonly client: SchemaRegistry; readonly codec: JsonCodec } | undefined;
+  readonly protoFiles: ProtoFiles | undefined;
   readonly connect: RestService | undefined;
   readonly rebalancer: RestService | undefined;
   readonly options: ClusterOptions;
@@ -60,7 +62,8 @@ export class Cluster {
     this.isReadOnly = isReadOnly || options.isReadOnly === true;
     this.masks = new Masks([...masks, ...(options.masks ?? [])]);
 
-    this.registry = client && { client, codec: new JsonCodec(client, { isReadable: true }) };
+    this.registry = client && { client, codec: new JsonCodec(client, { isPlain: true }) };
+    this.protoFiles = options.protobufDirectory === undefined ? undefined : loadProtoFiles(options.protobufDirectory);
     this.connect = connectUrl === undefined ? undefined : new RestService('Kafka Connect', connectUrl);
     this.rebalancer = rebalancerUrl === undefined ? undefined : new RestService('The rebalancer', rebalancerUrl);
     this.#context = context;

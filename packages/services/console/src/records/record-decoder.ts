@@ -2,11 +2,12 @@
  * Decodes and masks the records of one topic. Filters get their records only from here, so a search cannot be used to
  * guess the value of a masked field.
  */
-import type { Buffer } from 'node:buffer';
+import { Buffer } from 'node:buffer';
 import type { ConsumerRecord } from '@skarab/client';
-import { RegistryError, schemaHeader } from '@skarab/serde';
-import type { Field, ShownRecord } from '../api/records.ts';
+import { type ProtoFiles, schemaHeader } from '@skarab/serde';
+import type { Decoders, Field, ShownRecord } from '../api/records.ts';
 import { isConnectConfig, redactConnectConfig } from '../core/connect-configs.ts';
+import { decodeField } from '../core/decoders/decoders.ts';
 import {
   beginningOf,
   guessField,
@@ -18,16 +19,11 @@ import {
 } from '../core/fields.ts';
 import { type MaskedNames, maskJson, maskTest, mentionsMasked } from '../core/masks.ts';
 import type { FilterRecord } from '../filter/record-batch.ts';
-import type { Cluster } from '../host/cluster.ts';
-import { segment } from '../host/rest-service.ts';
+import { ConsoleError } from '../host/console-error.ts';
+import type { SchemaDecoder } from './schema-decoder.ts';
 
 type Part = 'key' | 'value';
 
-/**
- * The maximum number of unknown schema IDs to cache. In arbitrary binary data, every record can seem to have a
- * different schema ID.
- */
-const MAX_UNKNOWN_SCHEMAS = 100;
 const MAX_LISTED_HEADERS = 32;
 /** Detects JSON that is malformed or embedded in other text, by the `":` after a key. */
 const FIELD_OF_JSON = /"\s*:/;
@@ -38,40 +34,40 @@ const namesSchema = (record: ConsumerRecord, bytes: Buffer | null, isKey: boolea
   (record.header(schemaHeader(isKey)) != null || schemaIdOf(bytes) !== undefined);
 
 export class RecordDecoder {
-  readonly #registry: Cluster['registry'];
+  readonly #schemas: SchemaDecoder;
   readonly #masks: MaskedNames;
+  readonly #chosen: Decoders;
+  readonly #protoFiles: ProtoFiles | undefined;
   readonly #isMasked: (name: string) => boolean;
-  /** Maps each schema ID that the registry does not know to the registry's error message. */
-  readonly #unknown = new Map<number | undefined, string>();
-  readonly #subjects = new Map<string, Promise<boolean>>();
-  /** The error message of a registry failure. Once it is set, this decoder stops asking the registry. */
-  #outage: string | undefined;
 
-  constructor(registry: Cluster['registry'], masks: MaskedNames) {
-    this.#registry = registry;
+  /** @throws ConsoleError 403 if a decoder is chosen despite masks. It could show a masked field without its name. */
+  constructor(schemas: SchemaDecoder, masks: MaskedNames, chosen: Decoders, protoFiles: ProtoFiles | undefined) {
+    if (masks.size > 0 && (chosen.keyFormat ?? chosen.valueFormat) !== undefined)
+      throw new ConsoleError(403, 'A topic with masked fields allows no choice of decoders.', 'Choose “Automatic”.');
+    this.#schemas = schemas;
     this.#masks = masks;
+    this.#chosen = chosen;
+    this.#protoFiles = protoFiles;
     this.#isMasked = maskTest(masks);
   }
 
-  /**
-   * Whether a text search may run on the record's raw bytes, because decoding and masking would not change the result.
-   * That is much faster than decoding.
-   */
-  isVerbatim(record: ConsumerRecord): boolean {
-    const { keyBytes, valueBytes, headers } = record;
-    const mayBeCoded = (bytes: Buffer | null): boolean =>
-      bytes !== null && (bytes[0] === 0 || bytes.length === 4 || bytes.length === 8);
-    return !this.#hidesParts(record) && headers.length === 0 && !mayBeCoded(keyBytes) && !mayBeCoded(valueBytes);
+  /** Whether `decode` would only apply `guessField`. A filter may then work on the raw bytes, which is much faster. */
+  isGuessed(record: ConsumerRecord): boolean {
+    return (
+      (this.#chosen.keyFormat ?? this.#chosen.valueFormat) === undefined &&
+      !this.#hidesParts(record) &&
+      !namesSchema(record, record.keyBytes, true) &&
+      !namesSchema(record, record.valueBytes, false)
+    );
   }
 
   /**
    * Returns the record with its raw bytes for a CEL filter, whose thread guesses the format of the bytes. Returns
-   * undefined if the record needs masking or a schema. The caller must then use `decode`.
+   * undefined if the record needs masking or a decoder. The caller must then use `decode`.
    */
   undecoded(record: ConsumerRecord): FilterRecord | undefined {
     const { partition, offset, timestamp, keyBytes: key, valueBytes: value } = record;
-    if (this.#hidesParts(record) || namesSchema(record, key, true) || namesSchema(record, value, false))
-      return undefined;
+    if (!this.isGuessed(record)) return undefined;
     const headers = record.headers.map(({ key: name, value }) => ({ name, value }));
     return { partition, offset, timestamp, key, value, headers };
   }
@@ -82,13 +78,7 @@ export class RecordDecoder {
    */
   async decode(record: ConsumerRecord): Promise<ShownRecord> {
     const { partition, offset, timestamp } = record;
-    const headers = record.headers.map(({ key: name, value }) => {
-      const field = guessField(value);
-      return {
-        name,
-        value: this.#isMasked(name) ? hidden(field, 'It is masked.') : this.#masked(field, false),
-      };
-    });
+    const headers = record.headers.map(({ key: name, value }) => ({ name, value: this.header(name, value) }));
     return {
       partition,
       offset,
@@ -97,6 +87,11 @@ export class RecordDecoder {
       value: await this.#part(record, 'value'),
       headers,
     };
+  }
+
+  header(name: string, bytes: Uint8Array | null): Field {
+    const field = guessField(bytes && Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
+    return this.#isMasked(name) ? hidden(field, 'It is masked.') : this.#masked(field, false);
   }
 
   /** Like `decode`, but also includes the raw bytes, unless they could reveal a masked field. */
@@ -120,8 +115,11 @@ export class RecordDecoder {
 
   async #part(record: ConsumerRecord, part: Part): Promise<Field> {
     const bytes = part === 'key' ? record.keyBytes : record.valueBytes;
+    const chosen = this.#chosen[`${part}Format`];
+    if (chosen !== undefined && !this.#hidesParts(record)) return decodeField(bytes, chosen, this.#protoFiles);
+    // A note from the registry could quote a masked field, but `#masked` replaces the note in a masked topic.
     const field = namesSchema(record, bytes, part === 'key')
-      ? await this.#withSchema(bytes!, record.header(schemaHeader(part === 'key')), `${record.topic}-${part}`)
+      ? await this.#schemas.decode(bytes!, record.header(schemaHeader(part === 'key')), `${record.topic}-${part}`)
       : guessField(bytes);
     if (part === 'value' && isConnectConfig(record.keyBytes, bytes)) {
       const note = 'Kafka Connect stores its secrets here. The page of the connector shows the other settings.';
@@ -150,44 +148,6 @@ export class RecordDecoder {
       return unreadable;
     }
   }
-
-  async #withSchema(bytes: Buffer, header: Buffer | null | undefined, subject: string): Promise<Field> {
-    const id = header == null ? schemaIdOf(bytes) : undefined;
-    // Like the schema registry's wire format, an 8-byte long usually starts with a zero byte. So assume a schema only
-    // if the subject exists.
-    if (header == null && bytes.length === 8 && !(await this.#exists(subject))) return guessField(bytes);
-    if (this.#registry === undefined)
-      return { ...guessField(bytes), note: 'It seems to name a schema. Set schema.registry.url to decode it.' };
-
-    const known = this.#unknown.get(id) ?? this.#outage;
-    if (known !== undefined) return { ...guessField(bytes), note: known };
-
-    try {
-      return {
-        format: 'schema',
-        text: JSON.stringify(await this.#registry.codec.read(bytes, header, subject)),
-        size: bytes.length,
-      };
-    } catch (error) {
-      // This error message could quote a masked field, but `#masked` replaces the note in a masked topic.
-      const note = (error as Error).message;
-      if (error instanceof RegistryError && error.status === 404 && this.#unknown.size < MAX_UNKNOWN_SCHEMAS)
-        this.#unknown.set(id, note);
-      else if (error instanceof RegistryError) this.#outage = note;
-      return { ...guessField(bytes), note };
-    }
-  }
-
-  #exists(subject: string): Promise<boolean> {
-    const lookUp = async () =>
-      (await this.#registry?.client.call('GET', `/subjects/${segment(subject)}/versions`)) !== undefined;
-    if (!this.#subjects.has(subject))
-      this.#subjects.set(
-        subject,
-        lookUp().catch(() => false),
-      );
-    return this.#subjects.get(subject)!;
-  }
 }
 
 /** Shortens a record for search results. It keeps the last headers, because DLQ headers are appended at the end. */
@@ -195,6 +155,7 @@ export const toSearchResult = (record: ShownRecord): ShownRecord => ({
   ...record,
   key: shortened(record.key),
   value: shortened(record.value),
+  ...(record.cells && { cells: record.cells.map((cell) => cell && beginningOf(cell)) }),
   headers: record.headers
     .slice(-MAX_LISTED_HEADERS)
     .map(({ name, value }) => ({ name: beginningOf(name), value: shortened(value) })),

@@ -2,43 +2,38 @@
  * One search through a topic. Its memory use is bounded, because it keeps only counters, and one page of matches for
  * each partition that it is reading.
  */
-import { Buffer } from 'node:buffer';
-import { ConcurrencyLimit } from '@skarab/base';
+import { ConcurrencyLimit, KafkaError } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
-import type { Field, SearchProgress, ShownRecord } from '../api/records.ts';
+import type { SearchProgress, ShownRecord, UnreadPartition } from '../api/records.ts';
+import { cellsOf } from '../core/columns.ts';
 import { type Cursor, mergeByTimestamp, nextCursor, type Range, windowsBackwards } from '../core/record-page.ts';
-import type { CelFilter } from '../filter/cel-filter.ts';
-import type { FilterRecord } from '../filter/record-batch.ts';
 import type { LogScanner } from './log-scanner.ts';
+import type { Ranges } from './ranges.ts';
 import { type RecordDecoder, toSearchResult } from './record-decoder.ts';
+import { type Filters, RecordMatcher } from './record-matcher.ts';
 
-export interface SearchPlan {
+export interface SearchPlan extends Ranges, Filters {
   readonly topic: string;
   readonly direction: 'backwards' | 'forwards' | 'live';
-  readonly ranges: readonly Range[];
-  readonly withheld: number;
   readonly cursor: Cursor;
   readonly limit: number;
-  readonly text: string | undefined;
-  readonly cel: CelFilter | undefined;
+  readonly columns: readonly string[];
 }
+
+export const withCells = (record: ShownRecord, columns: readonly string[]): ShownRecord =>
+  columns.length === 0 ? record : { ...record, cells: cellsOf(record, columns) };
 
 /**
  * How many partitions a search reads at once. This limits its memory, because each of these partitions holds fetched
  * records and its own page of matches.
  */
 const PARTITIONS_AT_ONCE = 8;
-/**
- * The batch size for a CEL filter. It is large because waking a worker thread costs as much as filtering dozens of
- * records.
- */
-const RECORDS_PER_BATCH = 1000;
 
 export class RecordSearch {
   readonly #plan: SearchPlan;
   readonly #decoder: RecordDecoder;
-  readonly #needle: Buffer | undefined;
-  readonly #counts = { scanned: 0, matched: 0, failed: 0, firstFailure: undefined as string | undefined };
+  readonly #matcher: RecordMatcher;
+  readonly #failed: UnreadPartition[] = [];
   /**
    * The merged matches of the partitions that have been searched completely. `#pending` holds the matches of each
    * partition that is still being read.
@@ -52,20 +47,25 @@ export class RecordSearch {
   constructor(plan: SearchPlan, decoder: RecordDecoder) {
     this.#plan = plan;
     this.#decoder = decoder;
-    this.#needle = plan.text === undefined ? undefined : Buffer.from(plan.text);
+    this.#matcher = new RecordMatcher(plan, decoder);
   }
 
   /**
-   * Runs the search until it is complete.
+   * Runs the search until it is complete. A partition that fails is reported, and the others are still searched.
    *
-   * @throws the errors of the scanner and the CEL filter.
+   * @throws the errors of the CEL filter, and of the scanner if all partitions fail.
    */
   async run(scanner: LogScanner): Promise<void> {
     const { ranges, direction } = this.#plan;
     const limit = new ConcurrencyLimit(PARTITIONS_AT_ONCE);
+    const search = (range: Range) =>
+      direction === 'live' ? this.#follow(scanner, range) : limit.run(() => this.#collect(scanner, range));
     await Promise.all(
       ranges.map((range) =>
-        direction === 'live' ? this.#follow(scanner, range) : limit.run(() => this.#collect(scanner, range)),
+        search(range).catch((error: unknown) => {
+          if (!(error instanceof KafkaError) || this.#failed.length + 1 === ranges.length) throw error;
+          this.#failed.push({ partition: range.partition, reason: error.message });
+        }),
       ),
     );
   }
@@ -77,11 +77,10 @@ export class RecordSearch {
   async progress(hasEnded: boolean): Promise<SearchProgress> {
     const { direction, ranges, withheld, cursor, limit } = this.#plan;
     const type = hasEnded ? 'end' : 'progress';
+    const unread = [...this.#plan.unread, ...this.#failed];
     if (direction === 'live') {
-      const records = await Promise.all(
-        this.#newest.splice(0).map(async (record) => toSearchResult(await this.#decoder.decode(record))),
-      );
-      return { type, records, total: undefined, ...this.#counts };
+      const records = await Promise.all(this.#newest.splice(0).map((record) => this.#show(record)));
+      return { type, records, total: undefined, unread, ...this.#matcher.counts };
     }
 
     const page = [...this.#pending].reduce<readonly ShownRecord[]>(
@@ -92,98 +91,66 @@ export class RecordSearch {
     this.#hasChanged = false;
     const total = ranges.reduce((sum, { from, to }) => sum + Math.max(0, to - from), 0);
     const mayHaveMore =
-      hasEnded && page.length === limit && (this.#counts.matched > limit || this.#counts.scanned < total);
+      hasEnded &&
+      page.length === limit &&
+      (this.#matcher.counts.matched > limit || this.#matcher.counts.scanned < total);
 
     return {
       type,
       records,
       total,
       withheld,
-      ...this.#counts,
+      unread,
+      ...this.#matcher.counts,
       cursor: mayHaveMore ? nextCursor(cursor, page) : undefined,
     };
   }
 
   async #follow(scanner: LogScanner, range: Range): Promise<void> {
-    for await (const { records, passed } of scanner.read(this.#plan.topic, range)) {
-      const matches = await this.#matchesIn(records, passed, scanner.signal);
+    for await (const step of scanner.read(this.#plan.topic, range)) {
+      const matches = await this.#matcher.matchesIn(step, scanner.signal);
       this.#newest = [...this.#newest, ...matches].slice(-this.#plan.limit);
     }
   }
 
   async #collect(scanner: LogScanner, range: Range): Promise<void> {
-    const { topic, direction, limit, cel } = this.#plan;
+    const { topic, direction, limit } = this.#plan;
     const isBackwards = direction === 'backwards';
     const found: ShownRecord[] = [];
     this.#pending.add(found);
+    let newerCount = 0;
 
-    for (const window of isBackwards ? windowsBackwards(range, limit) : [range]) {
-      const newerCount = found.length;
-      for await (const { records, passed } of scanner.read(topic, window, cel && RECORDS_PER_BATCH)) {
-        const matches = await this.#matchesIn(records, passed, scanner.signal);
-        const kept = isBackwards ? matches.slice(newerCount - limit).reverse() : matches.slice(0, limit - found.length);
-        const shown = await Promise.all(kept.map(async (record) => toSearchResult(await this.#decoder.decode(record))));
-        found.splice(isBackwards ? newerCount : found.length, 0, ...shown);
-        found.splice(limit);
-        this.#hasChanged ||= shown.length > 0;
-        if (!isBackwards && found.length === limit) break;
+    try {
+      for (const window of isBackwards ? windowsBackwards(range, limit) : [range]) {
+        newerCount = found.length;
+        for await (const step of scanner.read(topic, window, this.#matcher.stepLength)) {
+          const matches = await this.#matcher.matchesIn(step, scanner.signal);
+          const kept = isBackwards
+            ? matches.slice(newerCount - limit).reverse()
+            : matches.slice(0, limit - found.length);
+          const shown = await Promise.all(kept.map((record) => this.#show(record)));
+          found.splice(isBackwards ? newerCount : found.length, 0, ...shown);
+          found.splice(limit);
+          this.#hasChanged ||= shown.length > 0;
+          if (!isBackwards && found.length === limit) break;
+        }
+        if (found.length === limit) break;
       }
-      if (found.length === limit) break;
+    } catch (error) {
+      // The matches of an unfinished window would move the cursor past the newer records that were not read.
+      if (isBackwards) found.splice(newerCount);
+      throw error;
+    } finally {
+      this.#pending.delete(found);
+      this.#finished = this.#merged(this.#finished, found);
     }
-
-    this.#pending.delete(found);
-    this.#finished = this.#merged(this.#finished, found);
   }
 
   #merged(a: readonly ShownRecord[], b: readonly ShownRecord[]): readonly ShownRecord[] {
     return mergeByTimestamp(a, b, this.#plan.direction === 'backwards', this.#plan.limit);
   }
 
-  /**
-   * Code path: console-search, step 4 — drops the records that lack the search string, and passes the others to the CEL
-   * filter.
-   */
-  async #matchesIn(
-    records: readonly ConsumerRecord[],
-    passed: number,
-    signal: AbortSignal,
-  ): Promise<readonly ConsumerRecord[]> {
-    const { text, cel } = this.#plan;
-    const needle = this.#needle;
-    const candidates: ConsumerRecord[] = [];
-    const inputs: FilterRecord[] = [];
-
-    for (const record of records) {
-      const isVerbatim = needle !== undefined && this.#decoder.isVerbatim(record);
-      if (isVerbatim && !record.valueBytes?.includes(needle) && !record.keyBytes?.includes(needle)) continue;
-      const shown = text === undefined || isVerbatim ? undefined : await this.#decoder.decode(record);
-      if (shown !== undefined && !contains(shown, text!)) continue;
-      if (cel !== undefined)
-        inputs.push(shown ?? this.#decoder.undecoded(record) ?? (await this.#decoder.decode(record)));
-      candidates.push(record);
-    }
-
-    const results = cel === undefined ? [] : await cel.evaluateAll(inputs, signal);
-    const matches = candidates.filter((_, index) => this.#accepts(results[index] ?? true));
-    this.#counts.scanned += passed;
-    this.#counts.matched += matches.length;
-    return matches;
+  async #show(record: ConsumerRecord): Promise<ShownRecord> {
+    return toSearchResult(withCells(await this.#decoder.decode(record), this.#plan.columns));
   }
-
-  #accepts(result: boolean | string): boolean {
-    if (typeof result === 'boolean') return result;
-    this.#counts.failed++;
-    this.#counts.firstFailure ??= result;
-    return false;
-  }
-}
-
-/**
- * Whether the key, the value or a header contains the string. Binary fields are searched as raw bytes, not as their
- * hexadecimal digits.
- */
-function contains({ key, value, headers }: ShownRecord, wanted: string): boolean {
-  const isIn = ({ format, text }: Field): boolean =>
-    format === 'bytes' ? Buffer.from(text, 'hex').includes(wanted) : text.includes(wanted);
-  return isIn(key) || isIn(value) || headers.some((one) => one.name.includes(wanted) || isIn(one.value));
 }

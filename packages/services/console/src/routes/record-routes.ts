@@ -1,100 +1,65 @@
-/** The routes that search and show records. */
-import type { ConsumerRecord, OffsetSpec } from '@skarab/client';
+/** The routes that search, export and show records. */
+import type { ConsumerRecord } from '@skarab/client';
 import type { Route } from '@skarab/http';
 import { asIs, COUNT, integer, orDigits, type QueryOf } from '@skarab/http/api';
 import * as v from 'valibot';
-import type { ShownRecord } from '../api/records.ts';
-import { CURSOR, parseCursor, type Range, remainderOf } from '../core/record-page.ts';
+import type { DecoderChoice, Decoders, ShownRecord } from '../api/records.ts';
+import { COLUMNS } from '../core/columns.ts';
+import { DECODERS } from '../core/decoders/decoders.ts';
+import { FILE_FORMATS } from '../core/export-formats.ts';
+import { CURSOR, parseCursor, remainderOf } from '../core/record-page.ts';
+import { TextFilter } from '../core/text-filter.ts';
 import { CelFilter } from '../filter/cel-filter.ts';
 import type { FilterThreads } from '../filter/filter-threads.ts';
 import { ConsoleError } from '../host/console-error.ts';
 import { LogScanner } from '../records/log-scanner.ts';
+import { describeAuthorized, fetchOptions, listRanges } from '../records/ranges.ts';
 import { RecordDecoder } from '../records/record-decoder.ts';
+import { MAX_EXPORTED_RECORDS, RecordExport } from '../records/record-export.ts';
 import { RecordSearch, type SearchPlan } from '../records/record-search.ts';
+import { SchemaDecoder } from '../records/schema-decoder.ts';
 import { type Api, FLAG, PAGE_QUERY, type RequestContext, typed } from './api.ts';
 
 const FILTER = v.optional(v.pipe(v.string(), v.maxLength(500)));
+const isDecoder = (name: unknown): boolean =>
+  Object.hasOwn(DECODERS, String(name)) || /^protobuf:[\w.]+$/.test(String(name));
+const DECODER = v.optional(
+  v.custom<DecoderChoice>(isDecoder, `must be protobuf:MESSAGE, or one of ${Object.keys(DECODERS).join(', ')}`),
+);
+const CHOSEN_DECODERS = { keyFormat: DECODER, valueFormat: DECODER };
 const SEARCH = {
+  ...CHOSEN_DECODERS,
   from: v.optional(v.picklist(['newest', 'oldest', 'offset', 'time', 'live']), 'newest'),
   at: v.optional(orDigits(integer(0, 8e15)), 0),
+  until: v.optional(orDigits(integer(0, 8e15))),
   partition: v.optional(orDigits(COUNT)),
   text: FILTER,
   cel: FILTER,
+  columns: v.optional(
+    v.pipe(
+      v.string(),
+      v.maxLength(1000),
+      v.regex(COLUMNS, 'must be up to 12 paths such as value.id or headers.source'),
+    ),
+  ),
   limit: PAGE_QUERY.limit,
   cursor: v.optional(v.pipe(v.string(), v.regex(CURSOR))),
   uncommitted: FLAG,
 };
+const EXPORT = {
+  ...SEARCH,
+  format: v.picklist(['jsonl', 'csv']),
+  limit: v.optional(orDigits(integer(1, MAX_EXPORTED_RECORDS)), MAX_EXPORTED_RECORDS),
+};
 export const ONE_RECORD = '/topics/:topic/records/:partition/:offset';
 
-export const fetchOptions = (isCommitted: boolean, fetchMaxWaitMs = 5) =>
-  ({
-    isolationLevel: isCommitted ? 'read_committed' : 'read_uncommitted',
-    fetchMaxWaitMs,
-    fetchMaxBytes: 8 << 20,
-  }) as const;
-
-/**
- * Checks the user's permission on the topic, and returns the chosen partition, or all of them.
- *
- * @throws ConsoleError 403, 404.
- * @throws KafkaError
- */
-export async function describeAuthorized(
-  operation: 'READ' | 'WRITE',
-  { view, param }: RequestContext,
-  partition: number | undefined,
-) {
-  const { name, partitions, authorizedOperations } = await view.topic(param('topic'));
-  if (!authorizedOperations?.includes(operation))
-    throw new ConsoleError(
-      403,
-      `This needs the ${operation} permission on the topic ${name}.`,
-      'Ask the cluster administrators for an ACL.',
-    );
-  const chosen = partitions.filter((one) => one.partition === (partition ?? one.partition));
-  if (chosen.length === 0)
-    throw new ConsoleError(404, `The topic ${name} has only the partitions 0 to ${partitions.length - 1}.`);
-  return chosen;
-}
-
-/**
- * Resolves with each partition's offset range from `start` to its end.
- *
- * A search must never omit records silently. So this fails if a partition is offline. Offsets that open transactions
- * hide are counted in `withheld`.
- */
-export async function listRanges(
-  context: RequestContext,
-  start: OffsetSpec,
-  isCommitted: boolean,
-  partition?: number,
-): Promise<(Range & { readonly withheld: number })[]> {
-  const topic = context.param('topic');
-  const chosen = await describeAuthorized('READ', context, partition);
-  const offline = chosen.filter(({ leader }) => leader === null).map((one) => one.partition);
-  if (offline.length > 0)
-    throw new ConsoleError(
-      503,
-      `These partitions of ${topic} have no leader: ${offline.slice(0, 20).join(', ')}.`,
-      'Choose another partition.',
-    );
-
-  const listed = (at: OffsetSpec, isStable: boolean) =>
-    context.view.admin.listOffsets(
-      chosen.map(({ partition }) => ({ topic, partition, at })),
-      { isolationLevel: fetchOptions(isStable).isolationLevel },
-    );
-
-  const [starts, highs] = await Promise.all([listed(start, isCommitted), listed('latest', false)]);
-  // Read the last stable offsets after the high watermarks. In the opposite order, a record that arrives between the
-  // two requests would seem to be withheld.
-  const ends = isCommitted ? await listed('latest', true) : highs;
-  return ends.map(({ partition, offset: to }, index) => ({
-    partition,
-    from: starts[index]!.offset < 0 ? to : starts[index]!.offset,
-    to,
-    withheld: Math.max(0, highs[index]!.offset - to),
-  }));
+/** @throws ConsoleError 400, 403. */
+export function decoderOf({ cluster, view, param }: RequestContext, chosen: Decoders = {}): RecordDecoder {
+  const { registry, masks, protoFiles } = cluster;
+  for (const message of [chosen.keyFormat, chosen.valueFormat].map((choice) => choice?.split(':')[1]))
+    if (message !== undefined && !protoFiles?.messages.includes(message))
+      throw new ConsoleError(400, `The console knows no message ${message}.`, 'Add its file to protobuf.directory.');
+  return new RecordDecoder(new SchemaDecoder(registry, view.clock), masks.of(param('topic')), chosen, protoFiles);
 }
 
 /**
@@ -106,17 +71,16 @@ async function buildSearchPlan(
   query: QueryOf<typeof SEARCH>,
   threads: FilterThreads,
 ): Promise<SearchPlan> {
-  const { from, at, limit } = query;
+  const { from, at, until, limit } = query;
+  if (from === 'live' && until !== undefined) throw new ConsoleError(400, 'A live view has no end time.');
+  if (from === 'time' && until !== undefined && until < at)
+    throw new ConsoleError(400, 'The end time is before the start time.');
   const direction = from === 'newest' ? 'backwards' : from === 'live' ? 'live' : 'forwards';
   const cursor = parseCursor(query.cursor);
-  const whole = await listRanges(
-    context,
-    from === 'time' ? new Date(at) : 'earliest',
-    !query.uncommitted,
-    query.partition,
-  );
+  const topic = await describeAuthorized('READ', context.view, context.param('topic'), query.partition);
+  const whole = await listRanges(context.view, topic, from === 'time' ? new Date(at) : 'earliest', !query.uncommitted);
 
-  const ranges = whole.map((range) => {
+  const ranges = whole.ranges.map((range) => {
     if (from === 'live') return { ...range, from: range.to, to: Number.POSITIVE_INFINITY };
     return remainderOf(
       from === 'offset' ? { ...range, from: Math.max(range.from, at) } : range,
@@ -125,17 +89,19 @@ async function buildSearchPlan(
     );
   });
   const cel = query.cel ? await CelFilter.compile(query.cel, threads, context.request.signal) : undefined;
-  const withheld = whole.reduce((sum, range) => sum + range.withheld, 0);
 
   return {
-    topic: context.param('topic'),
+    ...whole,
+    topic: topic.name,
     direction,
     ranges,
-    withheld,
     cursor,
     limit,
-    text: query.text || undefined,
+    columns: query.columns?.split(',') ?? [],
+    text: query.text ? new TextFilter(query.text) : undefined,
     cel,
+    // The end time does not shorten the ranges, because a later offset can have an earlier timestamp.
+    period: until === undefined ? undefined : [from === 'time' ? at : Number.NEGATIVE_INFINITY, until],
   };
 }
 
@@ -147,7 +113,8 @@ async function buildSearchPlan(
 export async function fetchRecord(context: RequestContext): Promise<ConsumerRecord> {
   const { view, param, request } = context;
   const [partition, offset] = [Number(param('partition')), Number(param('offset'))];
-  const [range] = await listRanges(context, 'earliest', false, partition);
+  const topic = await describeAuthorized('READ', view, param('topic'), partition);
+  const [range] = (await listRanges(view, topic, 'earliest', false)).ranges;
   await using scanner = new LogScanner(
     view.kafka,
     { ...fetchOptions(false), maxPartitionFetchBytes: 4096 },
@@ -165,14 +132,11 @@ export async function fetchRecord(context: RequestContext): Promise<ConsumerReco
 }
 
 export function recordRoutes({ route, dependencies, jobs }: Api): Route[] {
-  const decoderOf = ({ cluster, param }: RequestContext) =>
-    new RecordDecoder(cluster.registry, cluster.masks.of(param('topic')));
-
   return [
     route('GET /topics/:topic/records', 'Searches records', { query: SEARCH }, async (context, { query }) => {
       const search = new RecordSearch(
         await buildSearchPlan(context, query, dependencies.filterThreads),
-        decoderOf(context),
+        decoderOf(context, query),
       );
       // The filters are left out of the audit log, because they may contain personal data.
       await context.note({ from: query.from, partition: query.partition });
@@ -185,10 +149,49 @@ export function recordRoutes({ route, dependencies, jobs }: Api): Route[] {
         }),
       );
     }),
-    route(`GET ${ONE_RECORD}`, 'Shows a record', { returns: typed<ShownRecord>() }, async (context) => {
-      const record = await fetchRecord(context);
-      await context.note();
-      return decoderOf(context).decodeWithBytes(record);
+    route(
+      'GET /topics/:topic/decoders',
+      'Lists Protobuf messages',
+      { returns: typed<{ messages: string[] }>() },
+      async ({ cluster, view, param }) => {
+        await describeAuthorized('READ', view, param('topic'));
+        return { messages: cluster.protoFiles?.messages ?? [] };
+      },
+    ),
+    route('GET /topics/:topic/export', 'Exports records', { query: EXPORT }, async (context, { query }) => {
+      const { from, partition, format } = query;
+      if (from === 'live') throw new ConsoleError(400, 'A live view cannot be exported.', 'Choose another start.');
+      const plan = await buildSearchPlan(context, query, dependencies.filterThreads);
+      const fileFormat = FILE_FORMATS[format];
+      const file = new RecordExport(plan, decoderOf(context, query), fileFormat);
+      await context.note({ format, from, partition });
+
+      async function* scan(scanner: LogScanner): AsyncGenerator<string> {
+        try {
+          yield* file.pieces(scanner);
+        } finally {
+          await context.note({ format, ...file.written });
+        }
+      }
+      const response = jobs.stream(
+        context,
+        fetchOptions(!query.uncommitted),
+        scan,
+        fileFormat.contentType,
+        ({ message }) => fileFormat.incomplete(message),
+      );
+      const disposition = `attachment; filename="${plan.topic}.${format}"`;
+      return asIs({ ...response, headers: { ...response.headers, 'content-disposition': disposition } });
     }),
+    route(
+      `GET ${ONE_RECORD}`,
+      'Shows a record',
+      { query: CHOSEN_DECODERS, returns: typed<ShownRecord>() },
+      async (context, { query }) => {
+        const record = await fetchRecord(context);
+        await context.note();
+        return decoderOf(context, query).decodeWithBytes(record);
+      },
+    ),
   ];
 }

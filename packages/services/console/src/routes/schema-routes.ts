@@ -6,7 +6,8 @@ import { ConcurrencyLimit } from '@skarab/base';
 import type { Route } from '@skarab/http';
 import type { RegisteredSchema } from '@skarab/serde';
 import type { Page } from '../api/common.ts';
-import type { SchemaVersion, SubjectDetails, SubjectRow } from '../api/services.ts';
+import type { Example } from '../api/records.ts';
+import type { SchemaUse, SchemaVersion, SubjectDetails, SubjectRow } from '../api/services.ts';
 import { paginate } from '../core/paging.ts';
 import type { Cluster } from '../host/cluster.ts';
 import { ConsoleError, unlessKafkaError } from '../host/console-error.ts';
@@ -63,6 +64,29 @@ export function schemaRoutes({ route }: Api): Route[] {
         };
         const found = await Promise.all(rows.map((subject) => limit.run(() => unlessKafkaError(rowOf(subject)))));
         return { total, rows: found.filter((row) => row !== undefined) };
+      },
+    ),
+    route(
+      'GET /schema-ids/:id',
+      'Lists the uses of a schema',
+      { returns: typed<{ uses: SchemaUse[] }>() },
+      async (context) => {
+        const isVisible = await visibility(context);
+        const uses = await get<SchemaUse[]>(context, `/schemas/ids/${segment(context.param('id'))}/versions`);
+        return { uses: uses.filter(({ subject }) => isVisible(subject)) };
+      },
+    ),
+    route(
+      'GET /subjects/:subject/examples',
+      'Shows examples of a schema',
+      { returns: typed<{ examples: Example[] }>() },
+      async (context) => {
+        const latest = await get<RegisteredSchema>(
+          context,
+          `/subjects/${await requireSubject(context)}/versions/latest`,
+        );
+        const examples = await requireRegistry(context).codec.examples(latest);
+        return { examples: examples.map(({ message, value }) => ({ message, text: JSON.stringify(value) })) };
       },
     ),
     route('GET /subjects/:subject', 'Describes a subject', { returns: typed<SubjectDetails>() }, async (context) => {
