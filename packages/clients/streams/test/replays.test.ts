@@ -267,7 +267,7 @@ test('keeps a sorted, regrouped table and a foreign-key join right if their inpu
   }));
 
 /** Returns a task that has counted the update at offset 1, while that at offset 0 waits for the watermark. */
-function countOutOfOrder(withLookup: boolean, committed: TaskOffset[] = []) {
+function countOutOfOrder(withLookup: boolean, committed: TaskOffset[] = [], timestamps = [30, 10], watermarkMs = 20) {
   const app = built((app) => {
     const counts = countByValue(app);
     counts
@@ -278,14 +278,14 @@ function countOutOfOrder(withLookup: boolean, committed: TaskOffset[] = []) {
   });
   const topic = 'app-n-repartition';
   const host = new Host(app, {}, undefined, committed, 1);
-  const records = [30, 10].map((timestamp, offset) => {
+  const records = timestamps.map((timestamp, offset) => {
     const [keyBytes, valueBytes] = [Buffer.from(`at ${timestamp}`), Buffer.from('x')];
     const headers = [{ key: '__streams.sort', value: withTimestamp('', timestamp) }];
     return { offset, timestamp, keyBytes, valueBytes, headers };
   });
   for (const input of host.task.inputs) host.task.setPosition(input, 0, 0);
   host.task.add(topic, records);
-  host.task.setUpstream(topic, { endOffset: 2, watermarkMs: 20, isCaughtUp: false, isIdle: false });
+  host.task.setUpstream(topic, { endOffset: records.length, watermarkMs, isCaughtUp: false, isIdle: false });
   const offsetOf = () => host.commit().filter((each) => each.topic === topic);
   return { host, results: host.run(), offsetOf };
 }
@@ -296,6 +296,12 @@ test('processes each record of a sorted topic once, even if the next topology do
   assert.deepEqual([results, committed[0]!.offset], [['at 10'], 0]);
   assert.deepEqual(countOutOfOrder(true, committed).results, []);
   assert.deepEqual(countOutOfOrder(false, committed).results, ['at 30']);
+});
+
+test('takes nothing from a sort buffer until it has read all that the last owner had read', () => {
+  const committed = countOutOfOrder(true, [], [30, 10, 25]).offsetOf();
+  assert.deepEqual(countOutOfOrder(true, committed, [30], 40).results, []);
+  assert.deepEqual(countOutOfOrder(true, committed, [30, 10, 25], 40).results, ['at 25', 'at 30']);
 });
 
 test('closes the gaps after its offsets before Java takes over, and passes no sort time on', () => {
