@@ -3,9 +3,17 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
+const PLUGIN = 'io.aiven.kafka.connect.http.HttpSinkConnector';
 const STRINGS = 'org.apache.kafka.connect.storage.StringConverter';
 /** The warehouse rejects one request in so many. The same order passes later, so a redrive of the DLQ succeeds. */
 const REJECTED_EVERY = 250;
+
+async function put(url: string, body: object): Promise<void> {
+  const headers = { 'content-type': 'application/json' };
+  const response = await fetch(url, { method: 'PUT', headers, body: JSON.stringify(body) });
+  const text = await response.text();
+  if (!response.ok) throw new Error(`Connect has rejected PUT ${url}: ${text}`);
+}
 
 /**
  * Runs until `signal` is aborted, and then deletes the connector, whose endpoint is gone.
@@ -28,9 +36,9 @@ export async function connectWarehouse(
 
   const url = `${connectUrl}/connectors/warehouse`;
   const config = {
-    'connector.class': 'io.aiven.kafka.connect.http.HttpSinkConnector',
+    'connector.class': PLUGIN,
     topics: topic,
-    'http.url': `http://127.0.0.1:${(server.address() as AddressInfo).port}/orders`,
+    'http.url': `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     'key.converter': STRINGS,
     'value.converter': STRINGS,
     'errors.tolerance': 'all',
@@ -39,9 +47,9 @@ export async function connectWarehouse(
   };
 
   try {
-    const headers = { 'content-type': 'application/json' };
-    const response = await fetch(`${url}/config`, { method: 'PUT', headers, body: JSON.stringify(config) });
-    if (!response.ok) throw new Error(`Connect has rejected the connector warehouse: ${await response.text()}`);
+    // The rejected orders are on purpose, and should not fill the terminal with warnings.
+    await put(`${connectUrl}/admin/loggers/${PLUGIN}`, { level: 'ERROR' });
+    await put(`${url}/config`, config);
     if (!signal.aborted) await once(signal, 'abort');
     await fetch(url, { method: 'DELETE' });
   } finally {
