@@ -14,7 +14,7 @@ const SAMPLING_MS = 45_000;
 async function photograph(url: string): Promise<void> {
   await using browser = await chromium.launch({ executablePath: '/usr/bin/chromium', timeout: 0 });
   const page = await browser.newPage({
-    viewport: { width: 1280, height: 800 },
+    viewport: { width: 1280, height: 850 },
     deviceScaleFactor: 1.25,
     colorScheme: 'light',
   });

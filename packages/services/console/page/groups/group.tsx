@@ -138,12 +138,12 @@ export function Group({ name }: { readonly name: string }) {
             {group.unknownReason && <p class="warning-text">The lag is not fully known: {group.unknownReason}</p>}
             {group.progress !== undefined && (
               <div class="columns">
-                <Chart title="Lag" unit="records behind" series={group.lagHistory} now={group.lag ?? null} />
+                <Chart title="Lag" unit="records behind" series={group.lagHistory} now={group.lag} />
                 <Chart
                   title="Consumption"
-                  unit="records a second"
+                  unit="records a second in the last minute"
                   series={group.rateHistory}
-                  now={group.recordsPerSecond ?? null}
+                  now={group.recordsPerSecond}
                 />
               </div>
             )}

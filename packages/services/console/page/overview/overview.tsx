@@ -17,7 +17,12 @@ const without = ({ unknownCount }: Total, noun: string): string =>
 const Flow = ({ activity: { throughput, lag, busiestTopics, slowestGroups } }: { readonly activity: Activity }) => (
   <div class="columns flow">
     <div class="stack">
-      <Chart title="Throughput" unit={`records a second${without(throughput, 'topic')}`} series={throughput.history} />
+      <Chart
+        title="Throughput"
+        unit={`records a second in the last minute${without(throughput, 'topic')}`}
+        series={throughput.history}
+        now={throughput.now}
+      />
       <Table
         noun="busiest topics"
         rows={busiestTopics}
@@ -29,7 +34,12 @@ const Flow = ({ activity: { throughput, lag, busiestTopics, slowestGroups } }: {
       />
     </div>
     <div class="stack">
-      <Chart title="Lag of all groups" unit={`records behind${without(lag, 'group')}`} series={lag.history} />
+      <Chart
+        title="Lag of all groups"
+        unit={`records behind${without(lag, 'group')}`}
+        series={lag.history}
+        now={lag.now}
+      />
       {slowestGroups.length > 0 && (
         <Table
           noun="slowest groups"

@@ -17,8 +17,8 @@ interface ChartProps {
   readonly title: string;
   readonly unit: string;
   readonly series: Series;
-  /** The number to show in large type. Default: the last value of the series. */
-  readonly now?: number | null;
+  /** The number to show in large type. */
+  readonly now: number | undefined;
 }
 
 const clockOf = (seconds: number): string => time(seconds * 1000).slice(11, 19);
@@ -48,7 +48,7 @@ function optionsOf(width: number, onPoint: (plot: uPlot) => void): uPlot.Options
   };
 }
 
-export function Chart({ title, unit, series, now = series.at(-1)?.[1] ?? null }: ChartProps) {
+export function Chart({ title, unit, series, now }: ChartProps) {
   const [box, pointed] = [useRef<HTMLDivElement>(null), useRef<HTMLSpanElement>(null)];
   const plot = useRef<uPlot>(undefined);
 

@@ -84,9 +84,9 @@ export function Topic({ name }: { readonly name: string }) {
                   <>
                     <Chart
                       title="Throughput"
-                      unit="records a second"
+                      unit="records a second in the last minute"
                       series={topic.rateHistory}
-                      now={topic.recordsPerSecond ?? null}
+                      now={topic.recordsPerSecond}
                     />
                     <Partitions topic={topic} />
                   </>

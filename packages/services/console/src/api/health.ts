@@ -64,6 +64,8 @@ export interface Activity {
 }
 
 export interface Total {
+  /** The current value. For a rate, it is the average of the last minute. */
+  readonly now: number | undefined;
   readonly history: Series;
   /** The number of topics or groups that the latest value leaves out, because they could not be measured. */
   readonly unknownCount: number;

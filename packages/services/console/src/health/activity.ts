@@ -35,12 +35,12 @@ export async function describeActivity(view: ClusterView): Promise<Activity> {
     .sort((a, b) => a.rank - b.rank || b.lag - a.lag)
     .slice(0, SHOWN);
 
-  const { throughput, lag } = history.totals();
+  const { throughput, lag } = history.totals(timeMs);
   return {
     topics: topics.length,
     groups: groups.length,
-    throughput: { history: throughput, unknownCount: topics.filter(({ appended }) => appended === undefined).length },
-    lag: { history: lag, unknownCount: groups.filter(({ group }) => group.gap !== undefined).length },
+    throughput: { ...throughput, unknownCount: topics.filter(({ appended }) => appended === undefined).length },
+    lag: { ...lag, unknownCount: groups.filter(({ group }) => group.gap !== undefined).length },
     busiestTopics: busiest.map(({ topic }) => ({ name: topic.name, ...history.throughputOf(topic, timeMs) })),
     slowestGroups: slowest.map(({ group }) => ({ groupId: group.groupId, ...history.statusOf(group) })),
   };

@@ -24,7 +24,7 @@ export interface Logs {
   readonly timeMs: number;
 }
 
-type Place = TopicPartition & Partial<Commit>;
+type Place = TopicPartition & Partial<Commit> & { readonly owner?: string | undefined };
 
 /** Reads the commits of all `listed` groups, and the members of the `described` ones. */
 export async function readGroups(
@@ -77,12 +77,15 @@ function placesOf(group: GroupFacts, { topics }: Logs): readonly Place[] {
   const unowned = (isRebalancing(listing.state) ? topicsOf(group) : []).flatMap(
     (topic) => ifKnown(topics(topic))?.partitions.map(({ partition }) => ({ topic, partition })) ?? [],
   );
-  return [...new Map([...unowned, ...assignedTo(group), ...commits].map((one) => [nameOf(one), one])).values()];
+  const places = new Map<string, Place>([...unowned, ...commits].map((one) => [nameOf(one), one]));
+  for (const { memberId: owner, partitions } of ifKnown(group.description)?.members ?? [])
+    for (const one of partitions) places.set(nameOf(one), { ...one, ...places.get(nameOf(one)), owner });
+  return [...places.values()];
 }
 
 /** Returns null for a partition that does not exist. */
 function positionAt(place: Place, { topics, ends, timeMs }: Logs, starts: Readings<number>): Reading<Position> | null {
-  const { topic, partition, offset: committed, lag: reportedLag } = place;
+  const { topic, partition, offset: committed, lag: reportedLag, owner } = place;
   const description = topics(topic);
   if (description instanceof Unknown) return description.isDeleted ? null : description;
   // A task of a streams group has no input from a topic that has fewer partitions than the other ones.
@@ -94,7 +97,7 @@ function positionAt(place: Place, { topics, ends, timeMs }: Logs, starts: Readin
   if (offset instanceof Unknown) return offset;
   if (committed !== undefined && committed > endOffset)
     return new Unknown(`its offset ${committed} lies beyond the end of ${name}, so the log may have lost records`);
-  return { topic, partition, topicId: description.topicId, committed, offset, endOffset, reportedLag, timeMs };
+  return { topic, partition, topicId: description.topicId, committed, offset, endOffset, reportedLag, owner, timeMs };
 }
 
 /**

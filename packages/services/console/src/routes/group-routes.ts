@@ -6,8 +6,9 @@ import { COUNT, integer, maybe, object, orDigits, type QueryOf } from '@skarab/h
 import * as v from 'valibot';
 import type { Page } from '../api/common.ts';
 import type { GroupDetails, GroupOffset, GroupRow, ResetRow } from '../api/groups.ts';
-import { stuckMsOf, timeLagOf } from '../core/history/group-status.ts';
+import { timeLagOf } from '../core/history/group-status.ts';
 import type { GroupTrack } from '../core/history/group-track.ts';
+import type { OffsetHistory } from '../core/history/offset-history.ts';
 import { ageOf } from '../core/history/position-track.ts';
 import { paginate } from '../core/paging.ts';
 import { ifKnown, Unknown } from '../core/reading.ts';
@@ -46,12 +47,8 @@ async function measure(view: ClusterView, groups: readonly GroupListing[]) {
   });
 }
 
-function offsetsOf(
-  row: GroupRow,
-  facts: GroupFacts,
-  { positions, abandoned }: GroupTrack,
-  warningMs: number,
-): GroupOffset[] {
+function offsetsOf(facts: GroupFacts, track: GroupTrack, history: OffsetHistory): GroupOffset[] {
+  const { warningMs } = history;
   const rows = new Map<string, GroupOffset>();
   const blank = { offset: undefined, endOffset: undefined, lag: undefined, lagMs: undefined, stuckMs: undefined };
   const add = ({ topic, partition }: TopicPartition, fields: Partial<GroupOffset>): void => {
@@ -62,12 +59,11 @@ function offsetsOf(
   for (const commit of ifKnown(facts.commits) ?? []) add(commit, { offset: commit.offset });
   for (const { memberId, partitions } of ifKnown(facts.description)?.members ?? [])
     for (const place of partitions) add(place, { memberId });
-  for (const position of positions) {
+  for (const position of track.positions) {
     const [{ endOffset, lag }, age] = [position, ageOf(position)];
-    const stuckMs =
-      row.progress === 'stuck' && !abandoned?.includes(position.topic) ? stuckMsOf(position, warningMs) : undefined;
-    add(position, { endOffset, lag, ...timeLagOf(age, warningMs), isLate: age.minMs > warningMs, stuckMs });
+    add(position, { endOffset, lag, ...timeLagOf(age, warningMs), isLate: age.minMs > warningMs });
   }
+  for (const { position, stuckMs } of history.judge(track).stuck) add(position, { stuckMs });
   return [...rows.values()].sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition);
 }
 
@@ -143,7 +139,7 @@ export function groupRoutes({ route }: Api): Route[] {
       const { history } = context.view;
       const { row, facts, track } = (await measure(context.view, [await findGroup(context)]))[0]!;
       const { members = [], coordinator, authorizedOperations: operations = [] } = ifKnown(facts.description) ?? {};
-      const offsets = offsetsOf(row, facts, track, history.warningMs);
+      const offsets = offsetsOf(facts, track, history);
       return {
         ...row,
         coordinator: coordinator?.nodeId,

@@ -38,16 +38,16 @@ test('a controller that lags is critical if the quorum cannot lose another one, 
 });
 
 test('a disk is reported when it has failed, is nearly full, or has an unknown size', () => {
-  const disk = { path: '/d', error: undefined, totalBytes: 100, size: 0, replicaCount: 0 };
-  const disks = [50, 10, 0, undefined].map((usableBytes) => ({ ...disk, usableBytes }));
+  const disk = { path: '/d', error: undefined, totalBytes: 100 * 2 ** 30, size: 0, replicaCount: 0 };
+  const disks = [50, 10, 0, undefined].map((free) => ({ ...disk, usableBytes: free && free * 2 ** 30 }));
   assert.deepEqual(said(diskFindings(1, [...disks, { ...disks[0]!, error: 'I/O' }])), [
-    'warning: The disk with /d of broker 1 is 90% full.',
-    'critical: The disk with /d of broker 1 is 100% full.',
+    'warning: The disk with /d of broker 1 is 90% full. It has 10 GiB free.',
+    'critical: The disk with /d of broker 1 is 100% full. It has 0 GiB free.',
     'unknown: The console cannot tell the usage of disk /d of broker 1: the broker does not report it',
     'critical: The directory /d of broker 1 has failed.',
   ]);
   assert.deepEqual(said([...downDiskFindings(1, [disks[2]!]), ...downDiskFindings(2, [disks[0]!])]), [
-    'critical: Before the broker went down: The disk with /d of broker 1 is 100% full.',
+    'critical: Before the broker went down: The disk with /d of broker 1 is 100% full. It has 0 GiB free.',
     'unknown: The console cannot tell the disk usage of broker 2: it is down',
   ]);
 });

@@ -24,6 +24,8 @@ export interface Judgement {
         readonly count: number;
       }
     | undefined;
+  /** The partitions in which the group is stuck. */
+  readonly stuck: readonly { readonly position: PositionTrack; readonly stuckMs: number | undefined }[];
   /** Why the group may be further behind than it seems. */
   readonly unknown: Unknown | undefined;
   /** How long the group has been rebalancing, if that is too long. */
@@ -42,7 +44,7 @@ export function timeLagOf(age: Age, warningMs: number): TimeLag {
 }
 
 /** Returns for how long the group has not moved in a partition with unread records, if that is too long. */
-export function stuckMsOf({ stalledSinceMs, timeMs }: PositionTrack, warningMs: number): number | undefined {
+function stuckMsOf({ stalledSinceMs, timeMs }: PositionTrack, warningMs: number): number | undefined {
   return stalledSinceMs !== undefined && timeMs - stalledSinceMs > warningMs ? timeMs - stalledSinceMs : undefined;
 }
 
@@ -65,9 +67,18 @@ export function judgeGroup(group: GroupTrack, rates: GroupRates, warningMs: numb
     }));
 
   const overdue = aged.filter(({ age }) => age.minMs > warningMs).sort((a, b) => b.age.minMs - a.age.minMs);
-  const stuck = overdue.filter(({ stuckMs }) => stuckMs !== undefined);
+  // A consumer processes what it has fetched one partition after another. While it makes progress on an old backlog in
+  // one, its others stand still because it is slow.
+  const moving = overdue.filter(({ position, stuckMs }) => position.committed !== undefined && stuckMs === undefined);
+  const busy = new Set(moving.flatMap(({ position }) => position.owner ?? []));
+  const stuck = overdue.filter(({ position, stuckMs }) => stuckMs !== undefined && !busy.has(position.owner ?? ''));
   const alike = stuck.length > 0 ? stuck : overdue;
-  const late = alike[0] && { ...alike[0], ageMs: overdue[0]!.age.minMs, count: alike.length };
+  const late = alike[0] && {
+    position: alike[0].position,
+    stuckMs: stuck[0]?.stuckMs,
+    ageMs: overdue[0]!.age.minMs,
+    count: alike.length,
+  };
   const undecided = late === undefined ? aged.find(({ age }) => age.maxMs > warningMs) : undefined;
   const unknown = gap ?? (undecided && (mayBeMarker(undecided.position) ? MAYBE_MARKER : UNKNOWN_AGE));
 
@@ -94,6 +105,7 @@ export function judgeGroup(group: GroupTrack, rates: GroupRates, warningMs: numb
       unknownReason: unknown?.reason,
     },
     late,
+    stuck,
     unknown,
     rebalancingMs: timeMs - rebalancingSinceMs > warningMs ? timeMs - rebalancingSinceMs : undefined,
   };

@@ -72,6 +72,23 @@ test('a group is not stuck after a quiet time, before a possible marker, or in a
   assert.equal(watch(600, (s) => positionOf(s, 5, 100, s < 590 ? 'a' : 'b')).progress, 'unknown');
 });
 
+test('a partition that stands still is stuck, unless its consumer is busy with an old backlog in another one', () => {
+  const progressWith = (otherOwner: string, otherLag: number) => {
+    let group: GroupTrack | undefined;
+    for (let s = 0; s <= 120; s += 10) {
+      const still = { ...positionOf(s, 5, 100), owner: 'a' };
+      const other = { ...positionOf(s, s, s + otherLag), partition: 1, owner: otherOwner };
+      const positions = [still, other].map((one, index) => advance(group?.positions[index], one));
+      group = advanceGroup(group, { groupId: 'g', state: 'Stable', timeMs: still.timeMs, positions, gap: undefined });
+    }
+    return new OffsetHistory(WARNING_MS).statusOf(group!).progress;
+  };
+  assert.deepEqual(
+    [progressWith('a', 1000), progressWith('b', 1000), progressWith('a', 5)],
+    ['behind', 'stuck', 'stuck'],
+  );
+});
+
 test('a failed sample makes the lag and the rates unknown, and not zero', () => {
   const { progress, lag, lagMs, recordsPerSecond, lagHistory, throughput } = watch(30, (s) =>
     s === 30 ? null : positionOf(s, s, s),

@@ -5,6 +5,7 @@
 import { ZERO_UUID } from '@skarab/base';
 import type { Series } from '../../api/common.ts';
 import type { GroupStatus } from '../../api/groups.ts';
+import type { Total } from '../../api/health.ts';
 import type { Throughput } from '../../api/topics.ts';
 import { type Judgement, judgeGroup } from './group-status.ts';
 import { type GroupTrack, lagOf } from './group-track.ts';
@@ -71,8 +72,12 @@ export class OffsetHistory {
   }
 
   /** The sums over the topics and groups that could be measured. */
-  totals(): { readonly throughput: Series; readonly lag: Series } {
-    return { throughput: this.#totals.rates('appended'), lag: this.#totals.values('lag') };
+  totals(nowMs: number): Record<'throughput' | 'lag', Omit<Total, 'unknownCount'>> {
+    const totals = this.#totals;
+    return {
+      throughput: { now: totals.slope('appended', nowMs), history: totals.rates('appended') },
+      lag: { now: totals.latest('lag'), history: totals.values('lag') },
+    };
   }
 
   rateOf(topic: Topic, nowMs: number): number | undefined {

@@ -19,6 +19,8 @@ export interface Position {
   readonly endOffset: number;
   /** The lag that Kafka reports for a share group. */
   readonly reportedLag?: number | undefined;
+  /** The member to which the partition is assigned. */
+  readonly owner?: string | undefined;
   readonly timeMs: number;
 }
 
@@ -78,7 +80,7 @@ export const mayBeMarker = ({ lag, head }: Pick<PositionTrack, 'lag' | 'head'>):
 
 /** Adds a measurement to a track. `learned` is the head after a lookup of the first unread record. */
 export function advance(before: PositionTrack | undefined, now: Position, learned?: Head): PositionTrack {
-  const { topic, partition, topicId, committed, offset, endOffset, reportedLag, timeMs } = now;
+  const { topic, partition, topicId, committed, offset, endOffset, reportedLag, owner, timeMs } = now;
   const last = continues(before, now) ? before : undefined;
   const head = learned ?? (last?.offset === offset ? last.head : NOTHING_KNOWN);
   const next = nextOffset({ offset, head });
@@ -101,6 +103,7 @@ export function advance(before: PositionTrack | undefined, now: Position, learne
     offset,
     endOffset,
     reportedLag,
+    owner,
     timeMs,
     lag,
     head,
