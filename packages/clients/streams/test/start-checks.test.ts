@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { text } from '@skarab/client';
 import { type StreamsOptions, Topology } from '@skarab/streams';
+import { eventually } from '../../../../tests/harness/eventually.ts';
 import { lines, sceneOf, textTopic, warningsOf, wordCount } from './running-scene.ts';
 
 const CHANGELOG = 'app-totals-changelog';
@@ -60,16 +61,22 @@ test('does not take the aborted first transaction for state', async (t) => {
   await untilLatest('counts', { a: '1' });
 });
 
-test('writes no state before its first offsets with at-least-once', async (t) => {
-  const { broker, start, untilLatest } = await sceneOf(t, { in: 1 });
+test('writes no state before its first offsets with at-least-once, also in a task that starts late', async (t) => {
+  const { broker, admin, start, untilLatest } = await sceneOf(t, { early: 1, late: 1 });
   const app = new Topology();
-  app.table(textTopic('in'), { name: 'rows' });
-  await broker.produce('in', { key: 'k', value: 'x' });
-  broker.faults.fail('OffsetCommit', 'GROUP_AUTHORIZATION_FAILED');
-  const run = () => start(app, { guarantee: 'at-least-once' });
-  await assert.rejects((await run()).streams.closed, { code: 'GROUP_AUTHORIZATION_FAILED' });
-  await run();
-  await untilLatest('app-rows-changelog', { k: 'x' });
+  for (const name of ['early', 'late']) app.table(textTopic(name), { name });
+  const committed = async () => (await admin.listGroupOffsets('app')).offsets.map(({ topic }) => topic).sort();
+  broker.faults.fail('ListOffsets', 'NOT_LEADER_OR_FOLLOWER', {
+    topic: 'app-late-changelog',
+    times: 1_000_000,
+  });
+  await start(app, { guarantee: 'at-least-once', commitIntervalMs: 3_600_000, recordCacheBytes: 0 });
+  await eventually(async () => assert.deepEqual(await committed(), ['early']));
+
+  await broker.produce('late', { key: 'k', value: 'x' });
+  broker.faults.clear();
+  await untilLatest('app-late-changelog', { k: 'x' });
+  assert.deepEqual(await committed(), ['early', 'late']);
 });
 
 test('does not count on from 0 after its changelog was deleted, unless it is told to once', async (t) => {
