@@ -151,3 +151,21 @@ test('warns if the windows come from a library that keeps no times with them, an
   await member.running(1);
   assert.deepEqual(warningsOf(member), ['STREAM_TIME_LOST']);
 });
+
+test('does not warn of the side of a join that has no times of its own after a tool has set the offsets', async (t) => {
+  const scene = await sceneOf(t, { a: 1, b: 1, out: 1 });
+  const app = built((app) =>
+    app
+      .stream(a)
+      .join(app.stream(b), (left, right) => left + right, { name: 'j', within: '1h' })
+      .to(out),
+  );
+  for (const value of ['x', 'y']) {
+    for (const name of ['a', 'b']) await scene.broker.produce(name, { key: 'k', value });
+    const member = await scene.start(app, { partitionIdleMs: 0 });
+    await scene.untilLatest('out', { k: value + value });
+    await member.streams.close();
+    assert.deepEqual(warningsOf(member), []);
+    await rewriteOffsets(scene);
+  }
+});

@@ -63,7 +63,10 @@ export class TaskChangelogs {
   /** Warns of what the restored stores may lack. */
   checkRestored(committed: readonly TaskOffset[]): void {
     const { telemetry, context } = this.#dependencies;
-    for (const [store, { text, renewal }] of this.#times) {
+    // Not every store has times of its own. The two sides of a join share theirs.
+    const hasTimes = this.restoredTimes.length > 0 || !committed.every(({ metadata }) => isForeignMetadata(metadata));
+
+    for (const [store, { renewal }] of this.#times) {
       const checkpoint = checkpointOf(store, this.#partition);
       const name = `${store.plan.changelog}-${this.#partition}`;
       if (checkpoint.lacksStart && renewal?.mayHaveExpired(context.clock.nowMs()))
@@ -73,12 +76,11 @@ export class TaskChangelogs {
         );
       checkpoint.lacksStart = false;
 
-      const hasTimes = renewal !== undefined && store.plan.layout !== REPLACED_LAYOUT;
-      const hasWindows = hasTimes && store.bytes.range('t', 'u', false, 1).length > 0;
-      if (hasWindows && text === undefined && committed.every(({ metadata }) => isForeignMetadata(metadata)))
+      const isWindowed = renewal !== undefined && store.plan.layout !== REPLACED_LAYOUT;
+      if (!hasTimes && isWindowed && store.bytes.range('t', 'u', false, 1).length > 0)
         telemetry.warn(
           'STREAM_TIME_LOST',
-          `neither ${name} nor the offsets have the stream time, so closed windows may accept records and be emitted again`,
+          `neither $namenor the offsets have the stream time, so closed windows may accept records and be emitted again`,
         );
     }
   }
