@@ -118,7 +118,7 @@ export const clusterSettings = {
    * A directory with .proto files, which is also the root of their imports. Users can choose each of their messages as
    * the decoder of a key or value. The console reads the files when it starts.
    */
-  protobufDirectory: text('protobuf.directory'),
+  protobufDirectory: text('protobuf.directory', undefined),
   /** The URL of a Kafka Connect worker. */
   connectUrl: secret(checkedText('connect.url', URL_TEXT, isHttpUrl)),
   /** The URL of a rebalancer. */
