@@ -80,7 +80,7 @@ export class TaskChangelogs {
       if (!hasTimes && isWindowed && store.bytes.range('t', 'u', false, 1).length > 0)
         telemetry.warn(
           'STREAM_TIME_LOST',
-          `neither $namenor the offsets have the stream time, so closed windows may accept records and be emitted again`,
+          `neither ${name} nor the offsets have the stream time, so closed windows may accept records and be emitted again`,
         );
     }
   }
