@@ -459,13 +459,5 @@ testOnBoth('the console’s page works in a browser', async (t, start) => {
   const scene = { ...shop, directory: await scratchDirectory(t) };
   await using browser = await chromium.launch({ executablePath: '/usr/bin/chromium', timeout: 0 });
   const user = new Visitor(await browser.newPage({ viewport: WIDE, reducedMotion: 'reduce' }));
-  for (const [name, step] of Object.entries(STEPS)) {
-    await step(user, scene).catch(async (cause) => {
-      const shown = await user.page.locator('main').ariaSnapshot();
-      throw new Error(`Not true: ${name}. ${user.faults.join('\n')}\nThe page shows:\n${shown.slice(0, 2000)}`, {
-        cause,
-      });
-    });
-  }
-  assert.deepEqual(user.faults, []);
+  await user.perform(STEPS, scene);
 });

@@ -87,6 +87,21 @@ export class Visitor {
     await this.confirm();
   }
 
+  /** Runs the steps in their order. A failure names its step, and says what the page shows. */
+  async perform<Scene>(
+    steps: Record<string, (user: Visitor, scene: Scene) => Promise<void>>,
+    scene: Scene,
+  ): Promise<void> {
+    for (const [name, step] of Object.entries(steps))
+      await step(this, scene).catch(async (cause) => {
+        const shown = await this.page.locator('dialog, main').last().ariaSnapshot();
+        throw new Error(`Not true: ${name}. ${this.faults.join('\n')}\nThe page shows:\n${shown.slice(0, 2000)}`, {
+          cause,
+        });
+      });
+    assert.deepEqual(this.faults, []);
+  }
+
   /** Checks the view with axe in light and dark, and that it fits a narrow window. */
   async inspect(name: string): Promise<void> {
     const { page } = this;

@@ -13,6 +13,7 @@ import { Kafka } from '@skarab/client';
 import type { ServiceContext } from '@skarab/service';
 import { startBroker, type TestBroker } from '@skarab/testing';
 import { exportJWK, generateKeyPair, SignJWT, UnsecuredJWT } from 'jose';
+import { eventually } from '../../../../tests/harness/eventually.ts';
 import type { AclRow } from '../src/api/cluster.ts';
 import type { Logout, Page, Session } from '../src/api/common.ts';
 import type { Activity, CheckResult } from '../src/api/health.ts';
@@ -136,13 +137,23 @@ test('the ACLs of the user decide what is shown and done, also in Connect, the r
     ['GET', 'topics/visible/records/0/0'],
     ['POST', 'topics/orders/records', record],
     ['DELETE', 'topics/orders'],
+    ['DELETE', 'topics/orders/records', { topicId: '', rows: [] }],
+    ['GET', 'topics/visible/export?format=csv'],
+    ['GET', 'topics/visible/redrive'],
+    ['POST', 'subjects/orders-value/versions', { schemaType: 'AVRO', schema: '"int"' }],
+    ['POST', 'subjects/orders-value/compatibility', { schemaType: 'AVRO', schema: '"int"' }],
+    ['POST', 'connectors/a', { config: {} }],
     ['GET', 'acls'],
     ['GET', 'health/disks'],
     ['GET', 'subjects/salaries-value'],
     ['PUT', 'connectors/a', { config: {} }],
     ['POST', 'connector-validation', { config: {} }],
     ...allCalls().filter(
-      ([method, path]) => /connector|rebalance/.test(path) && method !== 'PUT' && !path.endsWith('validation'),
+      ([method, path]) =>
+        /connector|rebalance/.test(path) &&
+        method !== 'PUT' &&
+        !/validation$/.test(path) &&
+        !(method === 'POST' && path.endsWith('connectors/0')),
     ),
   ];
   for (const [method, path, body] of forbidden)
@@ -187,6 +198,32 @@ test('the overview is not healthy for a user whose ACLs hide a topic, or the off
   }
   await admin.deleteAcls({ principal: acl.principal });
   await carol.until<CheckResult>('health/groups', ({ problems }) => assert.match(problems[0]!.text, /may be missing/));
+});
+
+test('a redrive needs the permissions that the manual lists, and no others', async () => {
+  await using admin = (await broker.client()).admin();
+  await using producer = (await broker.client()).producer();
+  await using server = await startConsole(address, { ...PASSWORDS, 'read.only': 'false' });
+  await producer.send({ topic: 'orders', value: 'failed' });
+  const allow = (
+    resourceType: 'TOPIC' | 'TRANSACTIONAL_ID',
+    resourceName: string,
+    operation: 'READ' | 'WRITE' | 'CREATE',
+  ) => ({ principal: 'User:alice', resourceType, resourceName, operation }) as const;
+  const ledger = '__skarab-redrive-orders';
+  const acls = [
+    allow('TOPIC', 'salaries', 'WRITE'),
+    ...(['READ', 'WRITE', 'CREATE'] as const).map((operation) => allow('TOPIC', ledger, operation)),
+    allow('TRANSACTIONAL_ID', ledger, 'WRITE'),
+  ];
+  const alice = await loggedIn(server, 'alice');
+  const redrive = () => alice.outcome('POST', 'topics/orders/redrive', { to: 'salaries' });
+
+  await admin.createAcls(acls[0]!);
+  await eventually(async () => assert.match(await redrive(), /remembers what was sent back.*Ask for CREATE/));
+  await admin.createAcls(acls.slice(1));
+  await eventually(async () => assert.match(await redrive(), /"type":"end","sent":1/));
+  await admin.deleteAcls(acls);
 });
 
 test('a logout ends the session and its live view, and guessing passwords is throttled', async () => {

@@ -214,6 +214,23 @@ test('a ledger that would expire is not trusted', async () => {
   assert.equal(ledgerNameOf('x'.repeat(249)).length, 233);
 });
 
+test('a ledger that cannot be written lets no copy out, and a letter that a policy rejects is found', async () => {
+  await stage('strict', ['1', '2', '3']);
+  broker.faults.fail('Produce', 'TOPIC_AUTHORIZATION_FAILED', { topic: ledgerNameOf('strict-dlq'), times: 1 });
+  assert.match((await run('strict')).failure!, /AUTHORIZATION/);
+  assert.deepEqual(await valuesOf('strict'), []);
+
+  // The second request has the letters 2 and 3. The fourth is the retry of letter 2 alone.
+  let requests = 0;
+  broker.faults.fail('Produce', 'POLICY_VIOLATION', {
+    topic: 'strict',
+    times: 2,
+    when: () => [2, 4].includes(++requests),
+  });
+  const { sent, rejected } = await run('strict');
+  assert.deepEqual([sent, rejected.map(({ offset }) => offset), await valuesOf('strict', false)], [2, [1], ['1', '3']]);
+});
+
 test('runs at once, on one console and on two, commit each letter once', async () => {
   await stage('race', numbers(600));
   await using other = await startConsole(broker.bootstrapServers, PROPERTIES);

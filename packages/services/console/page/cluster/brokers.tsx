@@ -1,5 +1,6 @@
 import type { BrokerRow, Brokers, Disk, Quorum, TieredTopic } from '../../src/api/cluster.ts';
 import type { Config } from '../../src/api/common.ts';
+import type { TIERED_ORDERS } from '../../src/core/list-orders.ts';
 import { urlOf } from '../shared/api.ts';
 import { Configs } from '../shared/configs.tsx';
 import { count, duration, estimate, size, words } from '../shared/format.ts';
@@ -33,15 +34,30 @@ const BrokerTable = ({ brokers }: { readonly brokers: readonly BrokerRow[] }) =>
     rows={brokers}
     keyOf={({ id }) => id}
     columns={[
-      { title: 'Broker', cell: ({ id }) => <a href={linkTo(['brokers', String(id)])}>Broker {id}</a> },
+      {
+        title: 'Broker',
+        sort: (row) => row.id,
+        cell: ({ id }) => <a href={linkTo(['brokers', String(id)])}>Broker {id}</a>,
+      },
       {
         title: 'State',
+        sort: ({ isFenced }) => Number(!isFenced),
         cell: ({ isFenced }) => (isFenced ? <Badge tone="critical">Fenced</Badge> : <Badge tone="good">Active</Badge>),
       },
-      { title: 'Address', kind: 'code', cell: ({ address: currentRoute }) => currentRoute },
-      { title: 'Rack', cell: ({ rack }) => rack ?? '–' },
-      { title: 'Replicas', kind: 'number', cell: (broker) => count(sumOf(broker, 'replicaCount')) },
-      { title: 'Size', kind: 'number', cell: (broker) => size(sumOf(broker, 'size')) },
+      { title: 'Address', sort: (row) => row.address, kind: 'code', cell: ({ address: currentRoute }) => currentRoute },
+      { title: 'Rack', sort: (row) => row.rack, cell: ({ rack }) => rack ?? '–' },
+      {
+        title: 'Replicas',
+        sort: (broker) => sumOf(broker, 'replicaCount'),
+        kind: 'number',
+        cell: (broker) => count(sumOf(broker, 'replicaCount')),
+      },
+      {
+        title: 'Size',
+        sort: (broker) => sumOf(broker, 'size'),
+        kind: 'number',
+        cell: (broker) => size(sumOf(broker, 'size')),
+      },
     ]}
   />
 );
@@ -57,12 +73,22 @@ function Disks({ brokers }: { readonly brokers: readonly BrokerRow[] }) {
       rows={rows}
       keyOf={({ id, path }) => `${id} ${path}`}
       columns={[
-        { title: 'Broker', cell: ({ id }) => `Broker ${id}` },
-        { title: 'Directory', kind: 'code', cell: ({ path }) => path },
-        { title: 'Replicas', kind: 'number', cell: ({ replicaCount }) => count(replicaCount) },
-        { title: 'Size', kind: 'number', cell: (disk) => size(disk.size) },
-        { title: 'Free', kind: 'number', cell: ({ usableBytes }) => size(usableBytes) },
-        { title: 'Used', kind: 'number', cell: (disk) => <Usage disk={disk} /> },
+        { title: 'Broker', sort: (row) => row.id, cell: ({ id }) => `Broker ${id}` },
+        { title: 'Directory', sort: (row) => row.path, kind: 'code', cell: ({ path }) => path },
+        {
+          title: 'Replicas',
+          sort: (row) => row.replicaCount,
+          kind: 'number',
+          cell: ({ replicaCount }) => count(replicaCount),
+        },
+        { title: 'Size', sort: (row) => row.size, kind: 'number', cell: (disk) => size(disk.size) },
+        { title: 'Free', sort: (row) => row.usableBytes, kind: 'number', cell: ({ usableBytes }) => size(usableBytes) },
+        {
+          title: 'Used',
+          sort: ({ usableBytes, totalBytes }) => 1 - Number(usableBytes) / Number(totalBytes),
+          kind: 'number',
+          cell: (disk) => <Usage disk={disk} />,
+        },
       ]}
     />
   );
@@ -80,14 +106,16 @@ function QuorumTable({ quorum }: { readonly quorum: Quorum | undefined }) {
       rows={quorum.members}
       keyOf={({ id, role }) => `${id} ${role}`}
       columns={[
-        { title: 'Node', cell: ({ id }) => `Node ${id}` },
+        { title: 'Node', sort: (row) => row.id, cell: ({ id }) => `Node ${id}` },
         {
           title: 'Role',
+          sort: (row) => row.role,
           cell: ({ role }) => <Badge>{words(role)}</Badge>,
         },
-        { title: 'Lag', kind: 'number', cell: ({ lag }) => count(lag) },
+        { title: 'Lag', sort: (row) => row.lag, kind: 'number', cell: ({ lag }) => count(lag) },
         {
           title: 'Last up to date',
+          sort: ({ lagMs }) => lagMs ?? Number.POSITIVE_INFINITY,
           kind: 'number',
           cell: ({ lag, lagMs }) =>
             lagMs === undefined ? 'Never' : lag === 0 && lagMs < 2000 ? 'Now' : `${duration(lagMs)} ago`,
@@ -98,7 +126,7 @@ function QuorumTable({ quorum }: { readonly quorum: Quorum | undefined }) {
 }
 
 const TieredTopics = () => (
-  <RemoteList<TieredTopic>
+  <RemoteList<TieredTopic, keyof typeof TIERED_ORDERS>
     path="tiered-storage"
     noun="tiered topics"
     advice={
@@ -108,9 +136,10 @@ const TieredTopics = () => (
     }
     keyOf={({ name }) => name}
     columns={[
-      { title: 'Topic', cell: ({ name }) => <a href={linkTo(['topics', name, 'partitions'])}>{name}</a> },
+      { title: 'Topic', sort: 'name', cell: ({ name }) => <a href={linkTo(['topics', name, 'partitions'])}>{name}</a> },
       {
         title: 'Records only in the object store',
+        sort: 'remote',
         kind: 'number',
         cell: ({ remoteOffsets, localOffsets }) => (
           <>
@@ -119,8 +148,8 @@ const TieredTopics = () => (
           </>
         ),
       },
-      { title: 'Local records', kind: 'number', cell: ({ localOffsets }) => estimate(localOffsets) },
-      { title: 'Local size', kind: 'number', cell: ({ localSize }) => size(localSize) },
+      { title: 'Local records', sort: 'local', kind: 'number', cell: ({ localOffsets }) => estimate(localOffsets) },
+      { title: 'Local size', sort: 'size', kind: 'number', cell: ({ localSize }) => size(localSize) },
     ]}
   />
 );

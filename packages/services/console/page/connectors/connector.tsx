@@ -1,10 +1,11 @@
-import type { ConnectorDetails, TaskRow } from '../../src/api/services.ts';
+import type { ConnectorDetails, ConnectorOffset, TaskRow } from '../../src/api/services.ts';
 import { reasonIn, stateOf } from '../../src/core/health/connector-rules.ts';
 import { ActionButton } from '../shared/action-button.tsx';
 import { request, urlOf } from '../shared/api.ts';
 import { words } from '../shared/format.ts';
 import { Icon } from '../shared/icon.tsx';
 import { Code, Facts, Heading, State } from '../shared/layout.tsx';
+import { linkFact } from '../shared/links.tsx';
 import { useLoaded } from '../shared/loaded.ts';
 import { linkTo, navigate } from '../shared/route.ts';
 import { useClusterPermission } from '../shared/session.ts';
@@ -15,13 +16,18 @@ import { ConnectorState } from './connector-list.tsx';
 
 interface Props {
   readonly connector: ConnectorDetails;
+  readonly isAllowed: boolean;
 }
 
+const hasFailed = (connector: ConnectorDetails): boolean =>
+  [connector, ...connector.tasks].some(({ state }) => state === 'FAILED');
+
 const ACTIONS: readonly (readonly [string, string, (connector: ConnectorDetails) => boolean])[] = [
+  ['restart', 'What has failed starts again, from its last committed offsets.', hasFailed],
   [
-    'restart',
-    'What has failed starts again, from its last committed offsets.',
-    (one) => [one, ...one.tasks].some(({ state }) => state === 'FAILED'),
+    'restart-all',
+    'The connector and all its tasks start again, from their last committed offsets.',
+    (one) => !hasFailed(one) && one.state !== 'STOPPED',
   ],
   [
     'resume',
@@ -32,9 +38,10 @@ const ACTIONS: readonly (readonly [string, string, (connector: ConnectorDetails)
   ['stop', 'Its tasks are shut down. Its settings and offsets stay.', ({ state }) => state !== 'STOPPED'],
 ];
 
-function Actions({ connector }: Props) {
+const verbOf = (action: string): string => action.split('-')[0]!;
+
+function Actions({ connector, isAllowed }: Props) {
   const { name } = connector;
-  const isAllowed = useClusterPermission('ALTER');
   const remove = async (): Promise<string> => {
     await request('DELETE', urlOf(['connectors', name]));
     navigate(linkTo(['connectors']));
@@ -55,11 +62,13 @@ function Actions({ connector }: Props) {
       {ACTIONS.map(([action, effect, applies]) => (
         <ActionButton
           key={action}
-          label={words(action)}
-          title={`${words(action)} ${name}?`}
+          label={words(verbOf(action))}
+          title={`${words(verbOf(action))} ${name}?`}
           effect={effect}
           isAllowed={isAllowed && applies(connector)}
-          run={() => request('POST', urlOf(['connectors', name, action])).then(() => `Connect will ${action} ${name}.`)}
+          run={() =>
+            request('POST', urlOf(['connectors', name, action])).then(() => `Connect will ${verbOf(action)} ${name}.`)
+          }
         />
       ))}
       <ConnectorForm connector={connector} isAllowed={isAllowed} />
@@ -84,7 +93,59 @@ const Trace = ({ of, status: { state, trace } }: { readonly of: string; readonly
     </div>
   ) : null;
 
-const Details = ({ connector, connector: { type, workerId, tasks, config } }: Props) => (
+const RestartTask = ({ connector: { name }, isAllowed, id }: Props & { readonly id: number }) => (
+  <ActionButton
+    label="Restart task"
+    title={`Restart task ${id} of ${name}?`}
+    effect="It starts again from its last committed offsets. The other tasks keep running."
+    isAllowed={isAllowed}
+    run={() => request('POST', urlOf(['connectors', name, 'tasks', id, 'restart'])).then(() => `Task ${id} restarts.`)}
+  />
+);
+
+const SHOWN_OFFSETS = 200;
+
+function Offsets({ name }: { readonly name: string }) {
+  const loaded = useLoaded<{ offsets: ConnectorOffset[] }>(urlOf(['connectors', name, 'offsets']), 10_000);
+  if (loaded.failure) return <Empty title="The offsets are not known.">{loaded.failure.message}</Empty>;
+  return (
+    <WhenLoaded loaded={loaded}>
+      {({ offsets }) =>
+        offsets.length === 0 ? (
+          <Empty title="There are no offsets.">The connector has not committed any yet.</Empty>
+        ) : (
+          <>
+            <Table
+              noun="offsets"
+              rows={offsets}
+              limit={SHOWN_OFFSETS}
+              keyOf={({ partition }) => partition}
+              columns={[
+                {
+                  title: 'Partition',
+                  kind: 'code',
+                  sort: ({ partition }) => padded(partition),
+                  cell: ({ partition }) => partition,
+                },
+                { title: 'Offset', kind: 'code', sort: ({ offset }) => padded(offset), cell: ({ offset }) => offset },
+              ]}
+            />
+            {offsets.length > SHOWN_OFFSETS && <small>{`These are ${SHOWN_OFFSETS} of ${offsets.length}.`}</small>}
+          </>
+        )
+      }
+    </WhenLoaded>
+  );
+}
+
+/** Makes the numbers within a string sort by their value. */
+const padded = (json: string): string => json.replace(/\d+/g, (digits) => digits.padStart(20, '0'));
+
+const Details = ({
+  connector,
+  isAllowed,
+  connector: { name, topics, group, type, workerId, tasks, config },
+}: Props) => (
   <>
     <Facts
       facts={{
@@ -92,6 +153,8 @@ const Details = ({ connector, connector: { type, workerId, tasks, config } }: Pr
         Type: words(type),
         Plugin: config['connector.class']?.split('.').at(-1),
         Worker: workerId,
+        Topics: linkFact('topics', topics, 20),
+        Group: linkFact('groups', group === undefined ? [] : [group]),
       }}
     />
     <Trace of="The connector" status={connector} />
@@ -107,9 +170,14 @@ const Details = ({ connector, connector: { type, workerId, tasks, config } }: Pr
         rows={tasks}
         keyOf={({ id }) => id}
         columns={[
-          { title: 'Task', cell: ({ id }) => `Task ${id}` },
-          { title: 'State', cell: (task) => <State state={stateOf(task)} /> },
-          { title: 'Worker', kind: 'code', cell: ({ workerId }) => workerId },
+          { title: 'Task', sort: (row) => row.id, cell: ({ id }) => `Task ${id}` },
+          { title: 'State', sort: stateOf, cell: (task) => <State state={stateOf(task)} /> },
+          { title: 'Worker', sort: (row) => row.workerId, kind: 'code', cell: ({ workerId }) => workerId },
+          {
+            title: 'Actions',
+            kind: 'actions',
+            cell: ({ id }) => <RestartTask connector={connector} isAllowed={isAllowed} id={id} />,
+          },
         ]}
       />
     )}
@@ -119,21 +187,24 @@ const Details = ({ connector, connector: { type, workerId, tasks, config } }: Pr
       rows={Object.entries(config).sort()}
       keyOf={([name]) => name}
       columns={[
-        { title: 'Name', kind: 'code', cell: ([name]) => name },
-        { title: 'Value', kind: 'code', cell: ([, value]) => value },
+        { title: 'Name', sort: ([name]) => name, kind: 'code', cell: ([name]) => name },
+        { title: 'Value', sort: ([, value]) => value, kind: 'code', cell: ([, value]) => value },
       ]}
     />
+    <h2>Offsets</h2>
+    <Offsets name={name} />
   </>
 );
 
 export function Connector({ name }: { readonly name: string }) {
   const loaded = useLoaded<ConnectorDetails>(urlOf(['connectors', name]), 2000);
+  const isAllowed = useClusterPermission('ALTER');
   return (
     <>
       <Heading parent="Connectors" title={name}>
-        {loaded.data && <Actions connector={loaded.data} />}
+        {loaded.data && <Actions connector={loaded.data} isAllowed={isAllowed} />}
       </Heading>
-      <WhenLoaded loaded={loaded}>{(connector) => <Details connector={connector} />}</WhenLoaded>
+      <WhenLoaded loaded={loaded}>{(connector) => <Details connector={connector} isAllowed={isAllowed} />}</WhenLoaded>
     </>
   );
 }

@@ -4,10 +4,12 @@ import { request, urlOf } from '../shared/api.ts';
 import { Chart } from '../shared/chart.tsx';
 import { count, counted, duration, plain, words } from '../shared/format.ts';
 import { Badge, Bar, Facts, Heading, State, Tabs } from '../shared/layout.tsx';
+import { useLinkFacts } from '../shared/links.tsx';
 import { LocalList } from '../shared/list.tsx';
 import { useLoaded } from '../shared/loaded.ts';
 import { linkTo, navigate } from '../shared/route.ts';
 import { WhenLoaded } from '../shared/states.tsx';
+import { DeleteOffsets } from './delete-offsets.tsx';
 import { ProgressBadge, timeBehind } from './progress.tsx';
 import { Reset } from './reset.tsx';
 
@@ -40,6 +42,7 @@ function Actions({ group }: Props) {
         run={remove}
         effect="Its offsets are deleted. A consumer that joins it later starts where its auto.offset.reset says."
       />
+      <DeleteOffsets group={group} />
       <Reset group={group} blockedReason={blockedReason} />
     </>
   );
@@ -56,11 +59,20 @@ function Offsets({ group: { offsets, members } }: Props) {
       rows={offsets}
       keyOf={({ topic, partition }) => `${topic}-${partition}`}
       columns={[
-        { title: 'Topic', cell: ({ topic }) => <a href={linkTo(['topics', topic])}>{topic}</a> },
-        { title: 'Partition', kind: 'number', cell: ({ partition }) => partition },
-        { title: 'Client', cell: ({ memberId = '' }) => clients.get(memberId) ?? '–' },
+        {
+          title: 'Topic',
+          sort: (row) => row.topic,
+          cell: ({ topic }) => <a href={linkTo(['topics', topic])}>{topic}</a>,
+        },
+        { title: 'Partition', sort: (row) => row.partition, kind: 'number', cell: ({ partition }) => partition },
+        {
+          title: 'Client',
+          sort: ({ memberId = '' }) => clients.get(memberId),
+          cell: ({ memberId = '' }) => clients.get(memberId) ?? '–',
+        },
         {
           title: 'Committed',
+          sort: (row) => row.offset,
           kind: 'number',
           cell: ({ topic, partition, offset, lag }) =>
             lag ? (
@@ -78,9 +90,15 @@ function Offsets({ group: { offsets, members } }: Props) {
               plain(offset)
             ),
         },
-        { title: 'End offset', kind: 'number', cell: ({ endOffset }) => plain(endOffset) },
+        {
+          title: 'End offset',
+          sort: (row) => row.endOffset,
+          kind: 'number',
+          cell: ({ endOffset }) => plain(endOffset),
+        },
         {
           title: 'Lag',
+          sort: (row) => row.lag,
           kind: 'number',
           cell: ({ lag, isLate, stuckMs }) => (
             <>
@@ -89,7 +107,7 @@ function Offsets({ group: { offsets, members } }: Props) {
             </>
           ),
         },
-        { title: 'Time behind', kind: 'number', cell: timeBehind },
+        { title: 'Time behind', sort: (row) => row.lagMs, kind: 'number', cell: timeBehind },
       ]}
     />
   );
@@ -102,20 +120,22 @@ const Members = ({ group }: Props) => (
     rows={group.members}
     keyOf={({ clientId, host, memberId }) => `${clientId} ${host} ${memberId}`}
     columns={[
-      { title: 'Client', cell: ({ clientId }) => clientId },
-      { title: 'Host', cell: ({ host }) => host },
+      { title: 'Client', sort: (row) => row.clientId, cell: ({ clientId }) => clientId },
+      { title: 'Host', sort: (row) => row.host, cell: ({ host }) => host },
       {
         title: 'Assignment',
+        sort: (row) => row.assignment[0],
         cell: ({ assignment }) =>
           assignment.length === 0 ? '–' : assignment.map((line) => <div key={line}>{line}</div>),
       },
-      { title: 'Member ID', kind: 'code', cell: ({ memberId }) => memberId },
+      { title: 'Member ID', sort: (row) => row.memberId, kind: 'code', cell: ({ memberId }) => memberId },
     ]}
   />
 );
 
 export function Group({ name }: { readonly name: string }) {
   const loaded = useLoaded<GroupDetails>(urlOf(['groups', name]), 3000);
+  const links = useLinkFacts('group', name);
 
   return (
     <>
@@ -133,6 +153,7 @@ export function Group({ name }: { readonly name: string }) {
                 Members: count(group.memberCount),
                 Kind: words(group.kind),
                 Coordinator: group.coordinator === undefined ? undefined : `Broker ${group.coordinator}`,
+                ...links,
               }}
             />
             {group.unknownReason && <p class="warning-text">The lag is not fully known: {group.unknownReason}</p>}

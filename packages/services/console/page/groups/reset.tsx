@@ -85,14 +85,15 @@ function Preview({ rows }: { readonly rows: readonly ResetRow[] }) {
       <input type="hidden" name="rows" value={JSON.stringify(rows)} />
       <Table
         noun="new offsets"
-        rows={rows.slice(0, SHOWN_ROWS)}
+        rows={rows}
+        limit={SHOWN_ROWS}
         keyOf={({ topic, partition }) => `${topic}-${partition}`}
         columns={[
-          { title: 'Topic', cell: ({ topic }) => topic },
-          { title: 'Partition', kind: 'number', cell: ({ partition }) => partition },
-          { title: 'Now', kind: 'number', cell: ({ from }) => plain(from) },
-          { title: 'Then', kind: 'number', cell: ({ to }) => to },
-          { title: 'Effect', cell: effectOf },
+          { title: 'Topic', sort: (row) => row.topic, cell: ({ topic }) => topic },
+          { title: 'Partition', sort: (row) => row.partition, kind: 'number', cell: ({ partition }) => partition },
+          { title: 'Now', sort: (row) => row.from, kind: 'number', cell: ({ from }) => plain(from) },
+          { title: 'Then', sort: (row) => row.to, kind: 'number', cell: ({ to }) => to },
+          { title: 'Effect', sort: ({ from, to }) => to - Number(from), cell: effectOf },
         ]}
       />
       {rows.length > SHOWN_ROWS && (

@@ -1,4 +1,5 @@
 import type { Activity, Total } from '../../src/api/health.ts';
+import { progressRank } from '../../src/core/list-orders.ts';
 import { Lag, ProgressBadge } from '../groups/progress.tsx';
 import { urlOf } from '../shared/api.ts';
 import { Chart } from '../shared/chart.tsx';
@@ -28,8 +29,17 @@ const Flow = ({ activity: { throughput, lag, busiestTopics, slowestGroups } }: {
         rows={busiestTopics}
         keyOf={({ name }) => name}
         columns={[
-          { title: 'Busiest topics', cell: ({ name }) => <a href={linkTo(['topics', name])}>{name}</a> },
-          { title: 'Records/s', kind: 'number', cell: (topic) => <Rate topic={topic} /> },
+          {
+            title: 'Busiest topics',
+            sort: (row) => row.name,
+            cell: ({ name }) => <a href={linkTo(['topics', name])}>{name}</a>,
+          },
+          {
+            title: 'Records/s',
+            sort: (row) => row.recordsPerSecond,
+            kind: 'number',
+            cell: (topic) => <Rate topic={topic} />,
+          },
         ]}
       />
     </div>
@@ -46,9 +56,13 @@ const Flow = ({ activity: { throughput, lag, busiestTopics, slowestGroups } }: {
           rows={slowestGroups}
           keyOf={({ groupId }) => groupId}
           columns={[
-            { title: 'Slowest groups', cell: ({ groupId }) => <a href={linkTo(['groups', groupId])}>{groupId}</a> },
-            { title: 'Progress', cell: (group) => <ProgressBadge group={group} /> },
-            { title: 'Lag', kind: 'number', cell: (group) => <Lag group={group} /> },
+            {
+              title: 'Slowest groups',
+              sort: (row) => row.groupId,
+              cell: ({ groupId }) => <a href={linkTo(['groups', groupId])}>{groupId}</a>,
+            },
+            { title: 'Progress', sort: progressRank, cell: (group) => <ProgressBadge group={group} /> },
+            { title: 'Lag', sort: (row) => row.lag, kind: 'number', cell: (group) => <Lag group={group} /> },
           ]}
         />
       )}

@@ -5,8 +5,8 @@ import { currentRoute } from '../shared/route.ts';
 
 /** The maximum number of characters to put into a table cell. More would not be visible. */
 const PREVIEW_LENGTH = 240;
-/** A match after this many characters might not be visible, so the preview then begins shortly before it. */
-const LEAD_LENGTH = 30;
+/** If a match is so far in that it might not be visible, the preview begins this many characters before it. */
+const LEAD_LENGTH = 18;
 
 export const isJsonField = ({ format }: Field): boolean => /^(json|schema|protobuf|msgpack)$/.test(format);
 

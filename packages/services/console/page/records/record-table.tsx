@@ -7,7 +7,7 @@ import { currentRoute, linkWith, navigate } from '../shared/route.ts';
 import { SortHeader } from '../shared/sort-header.tsx';
 import { FieldPreview, searchedText } from './field-text.tsx';
 
-export const placeOf = ({ partition, offset }: ShownRecord): string => `${partition}-${offset}`;
+const placeOf = ({ partition, offset }: ShownRecord): string => `${partition}-${offset}`;
 
 export interface Selection {
   readonly places: ReadonlySet<string>;

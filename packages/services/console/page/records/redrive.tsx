@@ -161,9 +161,9 @@ function Preview({ preview, choice, excluded, toggle }: PreviewProps) {
                 />
               ),
             },
-            { title: 'Records', kind: 'number', cell: (group) => count(group.count) },
-            { title: 'To', cell: ({ topic }) => topic },
-            { title: 'Reason of the failure', kind: 'code', cell: reasonText },
+            { title: 'Records', sort: (row) => row.count, kind: 'number', cell: (group) => count(group.count) },
+            { title: 'To', sort: (row) => row.topic, cell: ({ topic }) => topic },
+            { title: 'Reason of the failure', sort: (row) => row.reason, kind: 'code', cell: reasonText },
           ]}
         />
       )}

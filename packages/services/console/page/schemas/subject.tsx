@@ -1,37 +1,15 @@
-import { diffLines } from 'diff';
-import { useMemo } from 'preact/hooks';
 import type { SchemaVersion, SubjectDetails } from '../../src/api/services.ts';
 import { urlOf } from '../shared/api.ts';
+import { Difference } from '../shared/difference.tsx';
 import { Field } from '../shared/fields.tsx';
 import { words } from '../shared/format.ts';
-import { indented, Json } from '../shared/json.tsx';
+import { Json } from '../shared/json.tsx';
 import { Code, Facts, Heading } from '../shared/layout.tsx';
+import { linkFact, useLinkFacts } from '../shared/links.tsx';
 import { ONCE, useLoaded } from '../shared/loaded.ts';
 import { currentRoute, linkWith, navigate } from '../shared/route.ts';
 import { WhenLoaded } from '../shared/states.tsx';
-
-const DIFF_TIMEOUT_MS = 1000;
-
-const isJson = ({ schemaType }: SchemaVersion): boolean => schemaType !== 'PROTOBUF';
-const textOf = (version: SchemaVersion): string =>
-  `${(isJson(version) ? indented(version.schema) : version.schema).trimEnd()}\n`;
-
-function Difference({ from, to }: { readonly from: SchemaVersion; readonly to: SchemaVersion }) {
-  const parts = useMemo(() => diffLines(textOf(from), textOf(to), { timeout: DIFF_TIMEOUT_MS }), [from, to]);
-  if (parts === undefined) return <p>These versions differ too much to be compared. Look at each on its own.</p>;
-  return (
-    <Code>
-      {parts.map(({ added, removed, value }, index) => {
-        const [Tag, sign] = added
-          ? (['ins', '+'] as const)
-          : removed
-            ? (['del', '-'] as const)
-            : (['span', ' '] as const);
-        return <Tag key={index}>{value.replace(/^(?=.*\n)/gm, `${sign} `)}</Tag>;
-      })}
-    </Code>
-  );
-}
+import { isJson, Register, textOf } from './register.tsx';
 
 function Versions({ details: { subject, versions, compatibility } }: { readonly details: SubjectDetails }) {
   const { version = String(versions.at(-1)), compare = '' } = currentRoute().query;
@@ -40,6 +18,7 @@ function Versions({ details: { subject, versions, compatibility } }: { readonly 
     useLoaded<SchemaVersion>(urlFor(version), ONCE),
     useLoaded<SchemaVersion>(urlFor(compare), ONCE),
   ];
+  const links = useLinkFacts('subject', subject);
   const options = Object.fromEntries(versions.map((number) => [number, `Version ${number}`]));
 
   return (
@@ -50,6 +29,8 @@ function Versions({ details: { subject, versions, compatibility } }: { readonly 
           'Schema ID': shown.data?.id,
           Versions: versions.length,
           Compatibility: words(compatibility),
+          References: linkFact('schemas', [...new Set(shown.data?.references?.map((one) => one.subject))]),
+          ...links,
         }}
       />
       <div class="search">
@@ -73,7 +54,7 @@ function Versions({ details: { subject, versions, compatibility } }: { readonly 
       <WhenLoaded loaded={shown}>
         {(to) =>
           compare ? (
-            <WhenLoaded loaded={other}>{(from) => <Difference from={from} to={to} />}</WhenLoaded>
+            <WhenLoaded loaded={other}>{(from) => <Difference before={textOf(from)} after={textOf(to)} />}</WhenLoaded>
           ) : (
             <Code>{isJson(to) ? <Json text={to.schema} /> : to.schema}</Code>
           )
@@ -85,9 +66,16 @@ function Versions({ details: { subject, versions, compatibility } }: { readonly 
 
 export function Subject({ name }: { readonly name: string }) {
   const loaded = useLoaded<SubjectDetails>(urlOf(['subjects', name]), 30_000);
+  const version = loaded.data?.versions.at(-1);
+  const latest = useLoaded<SchemaVersion>(
+    version === undefined ? undefined : urlOf(['subjects', name, 'versions', version]),
+    ONCE,
+  ).data;
   return (
     <>
-      <Heading parent="Schemas" title={name} />
+      <Heading parent="Schemas" title={name}>
+        {latest && <Register subject={name} latest={latest} />}
+      </Heading>
       <WhenLoaded loaded={loaded}>{(details) => <Versions details={details} />}</WhenLoaded>
     </>
   );

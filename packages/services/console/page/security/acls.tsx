@@ -1,4 +1,5 @@
 import type { AclRow } from '../../src/api/cluster.ts';
+import type { ACL_ORDERS } from '../../src/core/list-orders.ts';
 import { ActionButton } from '../shared/action-button.tsx';
 import { request, urlOf } from '../shared/api.ts';
 import { Field, type Values } from '../shared/fields.tsx';
@@ -38,23 +39,25 @@ export function Acls() {
   const isAllowed = useClusterPermission('ALTER');
 
   return (
-    <RemoteList<AclRow>
+    <RemoteList<AclRow, keyof typeof ACL_ORDERS>
       path="acls"
       noun="ACLs"
       advice="Without any, only super users have access, unless allow.everyone.if.no.acl.found is set."
       keyOf={(acl) => JSON.stringify(acl)}
       columns={[
-        { title: 'Principal', cell: ({ principal }) => principal },
+        { title: 'Principal', sort: 'principal', cell: ({ principal }) => principal },
         {
           title: 'Permission',
+          sort: 'permission',
           cell: ({ permissionType }) => (
             <Badge tone={permissionType === 'ALLOW' ? 'good' : 'critical'}>{words(permissionType)}</Badge>
           ),
         },
-        { title: 'Operation', cell: ({ operation }) => words(operation) },
-        { title: 'Resource', cell: ({ resourceType }) => words(resourceType) },
+        { title: 'Operation', sort: 'operation', cell: ({ operation }) => words(operation) },
+        { title: 'Resource', sort: 'resource', cell: ({ resourceType }) => words(resourceType) },
         {
           title: 'Name',
+          sort: 'name',
           kind: 'code',
           cell: ({ resourceName, patternType }) => (
             <>
@@ -63,7 +66,7 @@ export function Acls() {
             </>
           ),
         },
-        { title: 'Host', cell: ({ host }) => (host === '*' ? 'Any' : host) },
+        { title: 'Host', sort: 'host', cell: ({ host }) => (host === '*' ? 'Any' : host) },
         {
           title: 'Actions',
           kind: 'actions',

@@ -1,6 +1,8 @@
 import type { QuotaRow } from '../../src/api/cluster.ts';
+import type { QUOTA_ORDERS } from '../../src/core/list-orders.ts';
 import { ActionButton } from '../shared/action-button.tsx';
 import { request, urlOf } from '../shared/api.ts';
+import { changedSettings } from '../shared/difference.tsx';
 import { Field, numberOf, type Values } from '../shared/fields.tsx';
 import { size } from '../shared/format.ts';
 import { RemoteList } from '../shared/list.tsx';
@@ -34,7 +36,7 @@ const QUOTAS = [
     unit: 'a second, for an IP address',
     format: (value: number) => `${value}/s`,
   },
-];
+] as const;
 const EFFECT = 'Brokers throttle clients that exceed a limit. An empty field means no limit of its own.';
 
 const entityText = ({ entity }: QuotaRow): string =>
@@ -42,6 +44,12 @@ const entityText = ({ entity }: QuotaRow): string =>
     .map(([kind, label]) => [label, entity[kind as keyof typeof ENTITIES]])
     .flatMap(([label, name]) => (name === undefined ? [] : `${label} ${name ?? DEFAULT}`))
     .join(', ');
+
+const changesTo = ({ quotas }: QuotaRow, values: Values) =>
+  changedSettings(quotas, {
+    ...quotas,
+    ...Object.fromEntries(QUOTAS.map(({ name }) => [name, numberOf(values[name])])),
+  });
 
 /** Saves the quotas from the form. An existing quota is removed if its form field is empty. */
 async function save(row: QuotaRow, values: Values): Promise<string> {
@@ -77,6 +85,7 @@ export function Quotas() {
         isAllowed={isAllowed}
         effect={EFFECT}
         run={(values) => save(row, values)}
+        diff={(values) => changesTo(row, values)}
       >
         <Limits quotas={row.quotas} />
       </ActionButton>
@@ -87,21 +96,23 @@ export function Quotas() {
         look="danger"
         isAllowed={isAllowed}
         run={() => save(row, {})}
+        diff={() => changesTo(row, {})}
         effect="Its clients get the default quotas, or no limit if there are none."
       />
     </>
   );
 
   return (
-    <RemoteList<QuotaRow>
+    <RemoteList<QuotaRow, keyof typeof QUOTA_ORDERS>
       path="quotas"
       noun="quotas"
       advice="A quota keeps one client from using up a broker."
       keyOf={entityText}
       columns={[
-        { title: 'Applies to', cell: entityText },
+        { title: 'Applies to', sort: 'name', cell: entityText },
         ...QUOTAS.map(({ name, title, format }) => ({
           title,
+          sort: name,
           kind: 'number' as const,
           cell: ({ quotas }: QuotaRow) => (name in quotas ? format(quotas[name]!) : '–'),
         })),

@@ -1,4 +1,5 @@
 import type { UserRow } from '../../src/api/cluster.ts';
+import type { USER_ORDERS } from '../../src/core/list-orders.ts';
 import { ActionButton } from '../shared/action-button.tsx';
 import { request, urlOf } from '../shared/api.ts';
 import { Field, type Values } from '../shared/fields.tsx';
@@ -48,16 +49,17 @@ export function Users() {
   );
 
   return (
-    <RemoteList<UserRow>
+    <RemoteList<UserRow, keyof typeof USER_ORDERS>
       path="users"
       noun="users"
       advice="Kafka only stores SCRAM users. Users who authenticate with mTLS or OAuth are not listed."
       keyOf={({ name }) => name}
       columns={[
-        { title: 'Name', cell: ({ name }) => name },
-        { title: 'Mechanisms', cell: ({ mechanisms }) => mechanisms.join(', ') },
+        { title: 'Name', sort: 'name', cell: ({ name }) => name },
+        { title: 'Mechanisms', sort: 'mechanisms', cell: ({ mechanisms }) => mechanisms.join(', ') },
         {
           title: 'Permissions',
+          kind: 'actions',
           cell: ({ name }) => <a href={linkTo(['security'], { search: `User:${name} ` })}>Show ACLs</a>,
         },
         { title: 'Actions', kind: 'actions', cell: actionsOf },

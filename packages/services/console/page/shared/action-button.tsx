@@ -2,13 +2,14 @@
  * A button that opens a confirmation dialog. The dialog describes the action's effect. The page makes all its changes
  * through this button.
  */
+
 import type { ComponentChildren } from 'preact';
-import { useContext, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { events, type RequestError, toRequestError } from './api.ts';
 import { ClusterName } from './cluster-name.tsx';
+import { Difference, type Texts } from './difference.tsx';
 import { type Values, valuesOf } from './fields.tsx';
-import { currentRoute } from './route.ts';
-import { SessionContext } from './session.ts';
+import { useIsWritable } from './session.ts';
 import { Alert } from './states.tsx';
 import { notify } from './toast.tsx';
 
@@ -29,6 +30,8 @@ interface ActionButtonProps {
   readonly blockedReason?: string | undefined;
   /** The form fields of the dialog. */
   readonly children?: ComponentChildren;
+  /** Returns the state before and after the action, whose difference the dialog shows. It may throw for bad entries. */
+  readonly diff?: ((values: Values) => Texts) | undefined;
   /**
    * Performs the action, and resolves with the sentence to show as a notification. `signal` is aborted when the dialog
    * closes.
@@ -38,9 +41,7 @@ interface ActionButtonProps {
 
 export function ActionButton(props: ActionButtonProps) {
   const [isOpen, setOpen] = useState(false);
-  const { isReadOnly, clusters } = useContext(SessionContext);
-  const cluster = clusters.find(({ name }) => name === currentRoute().cluster);
-  const isOffered = !isReadOnly && !cluster?.isReadOnly && props.isAllowed !== false;
+  const isOffered = useIsWritable() && props.isAllowed !== false;
   return (
     <>
       {isOffered && (
@@ -94,6 +95,7 @@ function Dialog({ onClose, ...props }: ActionButtonProps & { onClose(): void }) 
         <h2 id={id}>{title}</h2>
         <p id={`${id}-effect`}>{blockedReason ?? effect}</p>
         {children && blockedReason === undefined && <div class="stack fields">{children}</div>}
+        {props.diff && blockedReason === undefined && <Changes diff={props.diff} />}
         {state.failure && <Alert failure={state.failure} />}
         <div class="actions">
           <button type="button" onClick={() => dialog.current!.close()}>
@@ -110,5 +112,36 @@ function Dialog({ onClose, ...props }: ActionButtonProps & { onClose(): void }) 
         </div>
       </form>
     </dialog>
+  );
+}
+
+/** Follows the entries of the form that contains it. */
+function Changes({ diff }: { diff(values: Values): Texts }) {
+  const section = useRef<HTMLElement>(null);
+  const [values, setValues] = useState<Values>();
+  useLayoutEffect(() => {
+    const form = section.current!.closest('form')!;
+    const update = () => setValues(valuesOf(form));
+    // Fields also appear without any input, such as when their definitions have loaded.
+    const observer = new MutationObserver(update);
+    for (const fields of form.querySelectorAll('.fields')) observer.observe(fields, { childList: true, subtree: true });
+    form.addEventListener('input', update);
+    update();
+    return () => observer.disconnect();
+  }, []);
+
+  const content = () => {
+    try {
+      const texts = diff(values!);
+      return texts.before === texts.after ? <small>Nothing changes.</small> : <Difference {...texts} isBrief />;
+    } catch (error) {
+      return <small>{(error as Error).message}</small>;
+    }
+  };
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: The keyboard must be able to scroll a long difference.
+    <section ref={section} class="changes" aria-label="Changes" tabIndex={0}>
+      {values && content()}
+    </section>
   );
 }

@@ -21,7 +21,7 @@ interface ConfigsProps {
  * Returns a readable form of a `.ms` or `.bytes` configuration value, such as `7 d` or `no limit`. Returns undefined if
  * the value needs no explanation.
  */
-function meaningOf({ name, value }: Config): string | undefined {
+export function meaningOf({ name, value }: Pick<Config, 'name' | 'value'>): string | undefined {
   const format = name.endsWith('.ms') ? duration : name.endsWith('.bytes') ? size : undefined;
   if (format === undefined) return undefined;
   if (value === '9223372036854775807' || (value === '-1' && name.includes('retention'))) return 'no limit';
@@ -51,10 +51,16 @@ export function Configs({ configs, actionsOf }: ConfigsProps) {
       rows={configs.filter(({ isDefault }) => !isDefault || defaults || search)}
       keyOf={({ name }) => name}
       columns={[
-        { title: 'Name', kind: 'code', cell: ({ name }) => name },
-        { title: 'Value', kind: 'code', cell: (config) => <Value config={config} /> },
+        { title: 'Name', sort: (row) => row.name, kind: 'code', cell: ({ name }) => name },
+        {
+          title: 'Value',
+          sort: ({ value }) => (/^-?\d+$/.test(value ?? '') ? Number(value) : value),
+          kind: 'code',
+          cell: (config) => <Value config={config} />,
+        },
         {
           title: 'Set by',
+          sort: ({ source }) => SOURCES[source] ?? source,
           cell: ({ source, isDefault }) => (
             <span class={isDefault ? 'quiet' : undefined}>{SOURCES[source] ?? words(source)}</span>
           ),

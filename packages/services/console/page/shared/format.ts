@@ -55,3 +55,11 @@ export function words(name: string): string {
   const text = name.replace(/([a-z])([A-Z])/g, '$1 $2').replaceAll('_', ' ');
   return text.charAt(0).toUpperCase() + text.slice(1).toLowerCase();
 }
+
+/** Converts a string such as `7 d` or `1.5 GiB` to milliseconds or bytes. Returns any other string unchanged. */
+export function withoutUnit(text: string, kind: 'ms' | 'bytes'): string {
+  const [, number, unit] = /^\s*(\d+(?:\.\d+)?) ?([a-z]+)\s*$/i.exec(text) ?? [];
+  const units = kind === 'ms' ? DURATIONS : SIZES.map((name, power) => [name, 1024 ** power] as const);
+  const factor = units.find(([name]) => name === unit)?.[1];
+  return factor === undefined ? text : String(Math.round(Number(number) * factor));
+}

@@ -1,35 +1,37 @@
-/** Tables with search and pagination. The search term and the page position are kept in the URL. */
+/** Tables with search, sorting and pagination. The search term, the order and the page position are kept in the URL. */
+
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import type { Page } from '../../src/api/common.ts';
+import { type Order, orderText, parseOrder } from '../../src/core/sorting.ts';
 import { urlOf } from './api.ts';
 import { count } from './format.ts';
 import { useLoaded } from './loaded.ts';
 import { currentRoute, linkWith, navigate, type Query } from './route.ts';
 import { Empty, WhenLoaded } from './states.tsx';
-import { Table, type TableProps } from './table.tsx';
+import { type LocalSort, SortedTable, sortRows, type TableProps } from './table.tsx';
 
 const LIMIT = 50;
 const TYPING_MS = 150;
 
-interface ListProps<Row> extends TableProps<Row> {
+interface ListProps<Row, Sort = LocalSort<Row>> extends TableProps<Row, Sort> {
   /** The hint to show if the list is empty. */
   readonly advice: ComponentChildren;
   /** Additional controls to show next to the search box. */
   readonly children?: ComponentChildren;
 }
 
-function wanted(): { search: string; skip: number } {
-  const { search = '', skip } = currentRoute().query;
-  return { search, skip: Math.max(0, Math.trunc(Number(skip)) || 0) };
+function wanted(): { search: string; skip: number; sort: string | undefined } {
+  const { search = '', skip, sort } = currentRoute().query;
+  return { search, sort, skip: Math.max(0, Math.trunc(Number(skip)) || 0) };
 }
 
-/** A list that the server searches and paginates. */
-export function RemoteList<Row>({
+/** A list that the server searches, sorts and paginates. `Sort` has the names of its orders. */
+export function RemoteList<Row, Sort extends string>({
   path,
   query,
   ...props
-}: ListProps<Row> & { readonly path: string; readonly query?: Query }) {
+}: ListProps<Row, Sort> & { readonly path: string; readonly query?: Query }) {
   const loaded = useLoaded<Page<Row>>(urlOf([path], { ...query, ...wanted(), limit: LIMIT }));
   return (
     <>
@@ -43,21 +45,26 @@ export function RemoteList<Row>({
 
 /** A list whose rows are all in the browser. The search matches the row keys. */
 export function LocalList<Row>({ rows, ...props }: ListProps<Row> & { readonly rows: readonly Row[] }) {
-  const { search, skip } = wanted();
+  const { search, skip, sort } = wanted();
   const found = rows.filter((row) => String(props.keyOf(row)).toLowerCase().includes(search.toLowerCase()));
   return (
     <>
       <Toolbar noun={props.noun} total={found.length}>
         {props.children}
       </Toolbar>
-      <Rows {...props} page={{ total: found.length, rows: found.slice(skip, skip + LIMIT) }} />
+      <Rows
+        {...props}
+        page={{ total: found.length, rows: sortRows(found, props.columns, parseOrder(sort)).slice(skip, skip + LIMIT) }}
+      />
     </>
   );
 }
 
-function Rows<Row>({ page, advice, ...table }: ListProps<Row> & { readonly page: Page<Row> }) {
-  const { search, skip } = wanted();
-  if (page.rows.length > 0) return <Table {...table} rows={page.rows} />;
+function Rows<Row>({ page, advice, ...table }: ListProps<Row, unknown> & { readonly page: Page<Row> }) {
+  const { search, skip, sort } = wanted();
+  const onOrder = (order: Order) => location.replace(linkWith({ sort: orderText(order), skip: undefined }));
+  if (page.rows.length > 0)
+    return <SortedTable {...table} rows={page.rows} order={parseOrder(sort)} onOrder={onOrder} />;
   if (search === '' && skip === 0) return <Empty title={`There are no ${table.noun}.`}>{advice}</Empty>;
   return (
     <Empty title={`No ${table.noun} match.`}>

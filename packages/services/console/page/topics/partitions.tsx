@@ -1,6 +1,7 @@
 import type { PartitionRow, TopicDetails } from '../../src/api/topics.ts';
 import { ActionButton } from '../shared/action-button.tsx';
 import { request, urlOf } from '../shared/api.ts';
+import { changedSettings } from '../shared/difference.tsx';
 import { Field, type Values } from '../shared/fields.tsx';
 import { plain, size } from '../shared/format.ts';
 import { Badge, Bar } from '../shared/layout.tsx';
@@ -34,22 +35,40 @@ export function Partitions({ topic: { name, partitions, operations } }: { readon
       columns={[
         {
           title: 'Partition',
+          sort: (row) => row.partition,
           cell: ({ partition }) => <a href={linkTo(['topics', name], { partition })}>Partition {partition}</a>,
         },
         {
           title: 'Leader',
+          sort: ({ leader }) => leader ?? -1,
           cell: ({ leader }) => (leader === null ? <Badge tone="critical">Offline</Badge> : `Broker ${leader}`),
         },
-        { title: 'Replicas', cell: replicasOf },
-        { title: 'Start offset', kind: 'number', cell: ({ startOffset }) => plain(startOffset) },
+        {
+          title: 'Replicas',
+          sort: ({ replicas, inSyncReplicas }) => `${inSyncReplicas.length} ${replicas}`,
+          cell: replicasOf,
+        },
+        {
+          title: 'Start offset',
+          sort: (row) => row.startOffset,
+          kind: 'number',
+          cell: ({ startOffset }) => plain(startOffset),
+        },
         partitions.some(({ localStartOffset }) => localStartOffset !== undefined) && {
           title: 'Local from',
+          sort: (row) => row.localStartOffset,
           kind: 'number',
           cell: ({ localStartOffset }) => plain(localStartOffset),
         },
-        { title: 'End offset', kind: 'number', cell: ({ endOffset }) => plain(endOffset) },
+        {
+          title: 'End offset',
+          sort: (row) => row.endOffset,
+          kind: 'number',
+          cell: ({ endOffset }) => plain(endOffset),
+        },
         {
           title: 'Size',
+          sort: (row) => row.size,
           kind: 'number',
           cell: (row) => (
             <>
@@ -65,6 +84,9 @@ export function Partitions({ topic: { name, partitions, operations } }: { readon
         title={`Add partitions to ${name}`}
         isAllowed={operations.includes('ALTER')}
         run={add}
+        diff={({ total }) =>
+          changedSettings({ partitions: partitions.length }, { partitions: Number(total || partitions.length) })
+        }
         effect="New records of a key may then go to another partition than its old ones, so their order is lost. Partitions cannot be removed."
       >
         <Field

@@ -2,12 +2,34 @@ import type { Config } from '../../src/api/common.ts';
 import type { TopicChange, TopicDetails } from '../../src/api/topics.ts';
 import { ActionButton } from '../shared/action-button.tsx';
 import { request, urlOf } from '../shared/api.ts';
-import { Configs } from '../shared/configs.tsx';
+import { Configs, meaningOf } from '../shared/configs.tsx';
+import { changedSettings } from '../shared/difference.tsx';
 import { Field } from '../shared/fields.tsx';
+import { withoutUnit } from '../shared/format.ts';
 import { Empty } from '../shared/states.tsx';
 
 const warningFor = (name: string): string =>
   /retention|cleanup/.test(name) ? ' Kafka may then delete records, which cannot be undone.' : '';
+
+const HINTS = {
+  ms: 'Milliseconds, or with a unit: 7 d, 12 h, 30 min, 5 s.',
+  bytes: 'Bytes, or with a unit: 512 MiB, 10 GiB.',
+};
+
+const unitOf = (name: string) => /\.(ms|bytes)$/.exec(name)?.[1] as keyof typeof HINTS | undefined;
+
+function entered(name: string, text = ''): string {
+  const unit = unitOf(name);
+  return unit === undefined ? text : withoutUnit(text, unit);
+}
+
+function changeOf(name: string, before: string | null, after: string | null) {
+  const explained = (value: string | null) => {
+    const meaning = meaningOf({ name, value });
+    return { [name]: meaning === undefined ? value : `${value} (${meaning})` };
+  };
+  return changedSettings(explained(before), explained(after));
+}
 
 export function TopicConfigs({ topic }: { readonly topic: TopicDetails }) {
   if (topic.configs === undefined)
@@ -28,16 +50,18 @@ export function TopicConfigs({ topic }: { readonly topic: TopicDetails }) {
         title={`Reset ${name}?`}
         isAllowed={isAllowed && source === 'DYNAMIC_TOPIC_CONFIG'}
         run={() => set(name, null)}
+        diff={() => changeOf(name, value, null)}
         effect={`The topic ${topic.name} gets the cluster’s default instead of ${value}.${warningFor(name)}`}
       />
       <ActionButton
         label="Change"
         title={`Change ${name}`}
         isAllowed={isAllowed}
-        run={(values) => set(name, values['value']!)}
+        run={(values) => set(name, entered(name, values['value']))}
+        diff={(values) => changeOf(name, value, entered(name, values['value']))}
         effect={`The new value applies to ${topic.name} at once.${warningFor(name)}`}
       >
-        <Field label="Value" name="value" initial={value ?? ''} />
+        <Field label="Value" name="value" initial={value ?? ''} hint={unitOf(name) && HINTS[unitOf(name)!]} />
       </ActionButton>
     </>
   );

@@ -1,4 +1,5 @@
 import type { NewTopic, TopicRow } from '../../src/api/topics.ts';
+import type { TOPIC_ORDERS } from '../../src/core/list-orders.ts';
 import { ActionButton } from '../shared/action-button.tsx';
 import { request, urlOf } from '../shared/api.ts';
 import { Field, numberOf, parseSettings, type Values } from '../shared/fields.tsx';
@@ -51,7 +52,7 @@ export const TopicList = () => (
         />
       </ActionButton>
     </Heading>
-    <RemoteList<TopicRow>
+    <RemoteList<TopicRow, keyof typeof TOPIC_ORDERS>
       path="topics"
       query={{ internal: currentRoute().query['internal'] }}
       noun="topics"
@@ -64,19 +65,30 @@ export const TopicList = () => (
       columns={[
         {
           title: 'Name',
+          sort: 'name',
           cell: ({ name, owner }) => (
             <>
               <a href={linkTo(['topics', name])}>{name}</a> {owner && <Badge>{owner}</Badge>}
             </>
           ),
         },
-        { title: 'State', cell: (topic) => <TopicHealth topic={topic} /> },
-        { title: 'Cleanup', cell: ({ cleanupPolicy }) => cleanupPolicy ?? '–' },
-        { title: 'Partitions', kind: 'number', cell: ({ partitionCount }) => count(partitionCount) },
-        { title: 'Replicas', kind: 'number', cell: ({ replicationFactor }) => replicationFactor },
-        { title: 'Records/s', kind: 'number', cell: (topic) => <Rate topic={topic} /> },
-        { title: 'Records', kind: 'number', cell: ({ estimatedRecords }) => estimate(estimatedRecords) },
-        { title: 'Size', kind: 'number', cell: (topic) => size(topic.size) },
+        { title: 'State', sort: 'state', cell: (topic) => <TopicHealth topic={topic} /> },
+        { title: 'Cleanup', sort: 'cleanup', cell: ({ cleanupPolicy }) => cleanupPolicy ?? '–' },
+        {
+          title: 'Partitions',
+          sort: 'partitions',
+          kind: 'number',
+          cell: ({ partitionCount }) => count(partitionCount),
+        },
+        { title: 'Replicas', sort: 'replicas', kind: 'number', cell: ({ replicationFactor }) => replicationFactor },
+        { title: 'Records/s', sort: 'rate', kind: 'number', cell: (topic) => <Rate topic={topic} /> },
+        {
+          title: 'Records',
+          sort: 'records',
+          kind: 'number',
+          cell: ({ estimatedRecords }) => estimate(estimatedRecords),
+        },
+        { title: 'Size', sort: 'size', kind: 'number', cell: (topic) => size(topic.size) },
       ]}
     >
       <Switch name="internal" label="Show internal topics" />

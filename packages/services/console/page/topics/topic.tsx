@@ -8,9 +8,11 @@ import { Chart } from '../shared/chart.tsx';
 import { Field, type Values } from '../shared/fields.tsx';
 import { count, counted, duration, estimate, size } from '../shared/format.ts';
 import { Facts, Heading, Tabs } from '../shared/layout.tsx';
+import { useLinkFacts } from '../shared/links.tsx';
 import { useLoaded } from '../shared/loaded.ts';
 import { linkTo, navigate } from '../shared/route.ts';
 import { WhenLoaded } from '../shared/states.tsx';
+import { DeleteRecords } from './delete-records.tsx';
 import { Partitions } from './partitions.tsx';
 import { Rate } from './throughput.tsx';
 import { TopicConfigs } from './topic-configs.tsx';
@@ -24,7 +26,13 @@ function retentionOf({ configs, cleanupPolicy }: TopicDetails): string | undefin
   return limits.filter(Boolean).join(' or ') || 'Forever';
 }
 
-function DeleteTopic({ topic: { name, isInternal, operations, partitionCount } }: { readonly topic: TopicDetails }) {
+const LEDGER_WARNING = ' The console then forgets which dead letters it has sent back, and would send them again.';
+
+function DeleteTopic({
+  topic: { name, isInternal, operations, partitionCount, owner },
+}: {
+  readonly topic: TopicDetails;
+}) {
   const run = async ({ repeated }: Values): Promise<string> => {
     if (repeated !== name) throw new Error(`Type ${name} to delete this topic.`);
     await request('DELETE', urlOf(['topics', name]));
@@ -39,7 +47,7 @@ function DeleteTopic({ topic: { name, isInternal, operations, partitionCount } }
       title={`Delete ${name}?`}
       look="danger"
       isAllowed={!isInternal && operations.includes('DELETE')}
-      effect={`This deletes all records in its ${counted(partitionCount, 'partition')}. It cannot be undone.`}
+      effect={`This deletes all records in its ${counted(partitionCount, 'partition')}. It cannot be undone.${owner === 'Console' ? LEDGER_WARNING : ''}`}
       run={run}
     >
       <Field label="Type the topic’s name" name="repeated" isRequired />
@@ -49,6 +57,7 @@ function DeleteTopic({ topic: { name, isInternal, operations, partitionCount } }
 
 export function Topic({ name }: { readonly name: string }) {
   const loaded = useLoaded<TopicDetails>(urlOf(['topics', name]));
+  const links = useLinkFacts('topic', name);
 
   return (
     <>
@@ -56,6 +65,7 @@ export function Topic({ name }: { readonly name: string }) {
         {loaded.data && (
           <>
             <DeleteTopic topic={loaded.data} />
+            <DeleteRecords topic={loaded.data} />
             <Produce topic={loaded.data} />
           </>
         )}
@@ -74,6 +84,7 @@ export function Topic({ name }: { readonly name: string }) {
                 Cleanup: topic.cleanupPolicy,
                 Retention: retentionOf(topic),
                 'Masked fields': topic.maskedFields.join(', ') || undefined,
+                ...links,
               }}
             />
             <Tabs

@@ -15,8 +15,8 @@ export interface Failure {
 }
 
 /**
- * One page of a list. The request's query has `search` (a substring of the name), `skip`, and `limit` (default 50, at
- * most 200).
+ * One page of a list. The request's query has `search` (a substring of the name), `sort` (a column of `list-orders.ts`,
+ * with `-` before it for the descending order), `skip`, and `limit` (default 50, at most 200).
  */
 export interface Page<Row> {
   /** How many rows match the search. */

@@ -57,7 +57,10 @@ export interface GroupRow extends GroupStatus {
   readonly topics: readonly string[];
 }
 
-/** The response of `GET C/groups/GROUP`. `DELETE` on that path deletes a group without members. */
+/**
+ * The response of `GET C/groups/GROUP`. `DELETE` on that path deletes a group without members, and
+ * `DELETE C/groups/GROUP/offsets/TOPIC` deletes its offsets in one topic.
+ */
 export interface GroupDetails extends GroupRow {
   readonly coordinator: number | undefined;
   /** The history of `recordsPerSecond`. */

@@ -12,12 +12,33 @@ export interface SubjectDetails {
   readonly versions: readonly number[];
 }
 
-/** The response of `GET C/subjects/SUBJECT/versions/VERSION`. */
-export interface SchemaVersion {
-  readonly version: number;
-  readonly id: number;
+/**
+ * The body of `POST C/subjects/SUBJECT/compatibility`, which returns a `CompatibilityResult`.
+ * `POST C/subjects/SUBJECT/versions` registers it, and returns a `SchemaVersion`. With a further field `after`, that
+ * fails unless the subject's latest version has this number, or unless the subject is new and it is 0.
+ */
+export interface NewSchema {
   readonly schemaType: string;
   readonly schema: string;
+  readonly references?: readonly ({ readonly name: string } & SchemaUse)[] | undefined;
+}
+
+export interface CompatibilityResult {
+  readonly isCompatible: boolean;
+  readonly messages: readonly string[];
+}
+
+/** The response of `GET C/subjects/SUBJECT/versions/VERSION`. */
+export interface SchemaVersion extends NewSchema {
+  readonly version: number;
+  readonly id: number;
+}
+
+/** The response of `GET C/links`, whose query names one `topic`, `group` or `subject`. Null means unknown. */
+export interface Links {
+  readonly topics?: readonly string[] | undefined;
+  readonly subjects?: readonly string[] | null | undefined;
+  readonly connectors?: readonly string[] | null | undefined;
 }
 
 /** A version that has a schema ID. `GET C/schema-ids/ID` returns `{ uses: SchemaUse[] }`. */
@@ -44,9 +65,11 @@ export interface TaskRow {
 }
 
 /**
- * The response of `GET C/connectors/NAME`. `PUT` takes `{ config }` and creates or updates the connector, and `DELETE`
- * deletes it. In `POST C/connectors/NAME/ACTION`, the action is `pause`, `resume`, `stop` or `restart`. `restart`
- * affects only the failed instances.
+ * The response of `GET C/connectors/NAME`. `POST` takes `{ config }` and creates the connector, and `DELETE` deletes
+ * it. `PUT` takes `{ config, former? }` and creates or updates it, unless its configuration differs from `former`.
+ *
+ * In `POST C/connectors/NAME/ACTION`, the action is `pause`, `resume`, `stop`, `restart` for the failed instances,
+ * `restart-all`, or `tasks/ID/restart`. `GET C/connectors/NAME/offsets` returns `{ offsets: ConnectorOffset[] }`.
  */
 export interface ConnectorDetails extends ConnectorRow {
   /**
@@ -54,6 +77,16 @@ export interface ConnectorDetails extends ConnectorRow {
    * secret unchanged.
    */
   readonly config: Readonly<Record<string, string>>;
+  /** The topics that it is configured for or has used, including its DLQ. */
+  readonly topics: readonly string[];
+  /** The consumer group of a sink. */
+  readonly group: string | undefined;
+}
+
+/** Both parts are JSON, whose fields depend on the connector. */
+export interface ConnectorOffset {
+  readonly partition: string;
+  readonly offset: string;
 }
 
 /** A connector plugin. `GET C/connector-plugins` returns `{ plugins: Plugin[] }`. */

@@ -1,4 +1,5 @@
 import type { Config, Series } from './common.ts';
+import type { UnreadPartition } from './records.ts';
 
 export type TopicOwner = 'Kafka' | 'Connect' | 'Streams' | 'Schema Registry' | 'Console';
 
@@ -70,4 +71,20 @@ export interface TopicChange {
   /** The configurations to set. A null value restores the default. */
   readonly configs?: Readonly<Record<string, string | null>> | undefined;
   readonly partitions?: number | undefined;
+}
+
+/**
+ * The response of `GET C/topics/TOPIC/deletion-preview`, whose query has `before` (`time`, `offset` or `end`), `at` and
+ * `partition`. `DELETE C/topics/TOPIC/records` takes its `topicId`, and its `rows` with `partition` and `before`.
+ */
+export interface DeletionPreview {
+  readonly topicId: string;
+  readonly rows: readonly {
+    readonly partition: number;
+    readonly startOffset: number;
+    readonly endOffset: number;
+    /** The new start offset. */
+    readonly before: number;
+  }[];
+  readonly unread: readonly UnreadPartition[];
 }

@@ -36,8 +36,8 @@ const KAFKA_CODES: readonly (readonly [RegExp, number, string?])[] = [
 export function toConsoleError(error: unknown): unknown {
   if (error instanceof HttpError || !(error instanceof KafkaError)) return error;
   if (error instanceof RegistryError)
-    return error.status === 404
-      ? new ConsoleError(404, error.message)
+    return error.status === 404 || error.status === 409 || error.status === 422
+      ? new ConsoleError(error.status, error.message)
       : new ConsoleError(502, error.message, 'Check that the registry runs, and schema.registry.url of the console.');
   const [, status, advice] = KAFKA_CODES.find(([pattern]) => pattern.test(error.code)) ?? [];
   if (status !== undefined) return new ConsoleError(status, error.message, advice);

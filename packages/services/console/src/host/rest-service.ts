@@ -2,9 +2,11 @@
  * A client for a REST service that belongs to a cluster, such as Kafka Connect. It authenticates with the console's own
  * credentials, not the user's.
  */
+
 import { Buffer } from 'node:buffer';
 import { redact } from '@skarab/config';
 import { HttpClient } from '@skarab/http-client';
+import { parseExactJson } from '@skarab/serde';
 import { ConsoleError } from './console-error.ts';
 
 /** Splits the username and password off a URL. */
@@ -59,7 +61,9 @@ export class RestService {
       });
 
     const { status, ok } = response;
-    const content = /^\s*[[{]/.test(response.text()) ? response.json() : undefined;
+    // The offsets of a source connector can be numbers that a double would round.
+    const parse = () => (path.endsWith('/offsets') ? parseExactJson(response.text()) : response.json());
+    const content = /^\s*[[{]/.test(response.text()) ? parse() : undefined;
     if (ok) return { status, headers: response.headers, content: content as Result };
 
     const { message, errorMessage } = (content ?? {}) as { message?: string; errorMessage?: string };

@@ -26,7 +26,7 @@ export const fetchOptions = (isCommitted: boolean, fetchMaxWaitMs = 5) =>
  * @throws KafkaError
  */
 export async function describeAuthorized(
-  operation: 'READ' | 'WRITE',
+  operation: 'READ' | 'WRITE' | 'DELETE',
   view: ClusterView,
   name: string,
   partition?: number,

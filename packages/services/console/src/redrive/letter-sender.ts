@@ -8,7 +8,7 @@
  * following letters wait for its acknowledgement.
  *
  * For example, letters have 10, 10, 900,000 and 10 bytes. The first two are committed. The third is rejected, and its
- * transaction is aborted while it is still empty. The fourth is committed.
+ * transaction is aborted without any copy. The fourth is committed.
  */
 import { KafkaError } from '@skarab/base';
 import type { ConsumerRecord, Kafka, Producer } from '@skarab/client';
@@ -84,13 +84,14 @@ export class LetterSender implements AsyncDisposable {
     const [first, ...others] = batch as [Letter, ...Letter[]];
     const { entries, apply } = this.#ledger.prepare(batch.map(({ record }) => record));
     const transaction = await this.#producer.beginTransaction();
-    let stage: 'first' | 'others' | 'ledger' = 'first';
+    let stage: 'ledger' | 'first' | 'others' = 'ledger';
     try {
+      // The ledger comes first, so that no copy is aborted if it cannot be written.
+      await Promise.all(entries.map((entry) => transaction.send(entry)));
+      stage = 'first';
       await transaction.send(first.copy);
       stage = 'others';
       await Promise.all(others.map(({ copy }) => transaction.send(copy)));
-      stage = 'ledger';
-      await Promise.all(entries.map((entry) => transaction.send(entry)));
     } catch (error) {
       if (stage === 'ledger' || !(error instanceof KafkaError && REJECTION.test(error.code))) throw error;
       await transaction.abort();

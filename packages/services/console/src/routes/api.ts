@@ -5,15 +5,7 @@
 import { stackOf } from '@skarab/base';
 import type { SettingsOf } from '@skarab/config/settings';
 import { HttpError, type HttpRequest, type HttpResponse } from '@skarab/http';
-import {
-  checkParameters,
-  type DeclaredRoute,
-  type DeclareRoute,
-  integer,
-  orDigits,
-  routesIn,
-  type Schema,
-} from '@skarab/http/api';
+import { checkParameters, type DeclaredRoute, type DeclareRoute, routesIn, type Schema } from '@skarab/http/api';
 import type { ServiceContext } from '@skarab/service';
 import * as v from 'valibot';
 import type { FilterThreads } from '../filter/filter-threads.ts';
@@ -52,11 +44,6 @@ export interface RequestContext {
 /** Declares a route's response type. The page and the server share these types, so nothing is validated at runtime. */
 export const typed = <Result>(): Schema<Result> => v.custom<Result>(() => true);
 
-export const PAGE_QUERY = {
-  search: v.optional(v.string(), ''),
-  skip: v.optional(orDigits(integer(0)), 0),
-  limit: v.optional(orDigits(integer(1, 200)), 50),
-};
 export const FLAG = v.optional(
   v.pipe(
     v.picklist(['true', 'false']),

@@ -1,14 +1,17 @@
 /** The routes for brokers and their disks, the quorum, and tiered storage. */
+
 import type { ConfigEntry, LogDir } from '@skarab/client';
 import { nameOf } from '@skarab/client/internal';
 import type { Route } from '@skarab/http';
 import type { BrokerRow, Brokers, Disk, Quorum, QuorumMember, TieredTopic } from '../api/cluster.ts';
 import type { Config, Page } from '../api/common.ts';
-import { paginate, sumOf } from '../core/paging.ts';
+import { TIERED_ORDERS } from '../core/list-orders.ts';
+import { sumOf } from '../core/paging.ts';
 import { ifKnown, type Reading, Unknown } from '../core/reading.ts';
 import { type ClusterView, onlinePartitions } from '../host/cluster-view.ts';
 import { ConsoleError, partialResults, unlessKafkaError } from '../host/console-error.ts';
-import { type Api, PAGE_QUERY, typed } from './api.ts';
+import { type Api, typed } from './api.ts';
+import { listQuery, loadPage } from './lists.ts';
 
 export const TIERING = 'remote.storage.enable';
 
@@ -112,10 +115,10 @@ export function brokerRoutes({ route }: Api): Route[] {
     route(
       'GET /tiered-storage',
       'Lists the topics with tiered storage',
-      { query: PAGE_QUERY, returns: typed<Page<TieredTopic>>() },
+      { query: listQuery(TIERED_ORDERS), returns: typed<Page<TieredTopic>>() },
       async ({ view }, { query }) => {
-        const { total, rows } = paginate(await view.cached('tiered', () => tieredTopics(view)), (name) => name, query);
-        return { total, rows: await describeTieredTopics(view, rows) };
+        const names = await view.cached('tiered', () => tieredTopics(view));
+        return loadPage({ names, orders: TIERED_ORDERS, load: (some) => describeTieredTopics(view, some) }, query);
       },
     ),
   ];

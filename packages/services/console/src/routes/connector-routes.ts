@@ -2,17 +2,22 @@
  * The connector routes, which call the Kafka Connect REST API. Reading needs the DESCRIBE permission on the cluster,
  * and changes need ALTER.
  */
+
+import { isDeepStrictEqual } from 'node:util';
+import { reasonInvalidTopicName } from '@skarab/base';
 import { HIDDEN, isAddressName, mayBeSecret, redact } from '@skarab/config';
 import type { Route } from '@skarab/http';
-import { mapOf, object } from '@skarab/http/api';
+import { mapOf, maybe, object } from '@skarab/http/api';
 import * as v from 'valibot';
 import type { Page } from '../api/common.ts';
-import type { ConnectorDetails, ConnectorRow, Plugin, PluginSetting } from '../api/services.ts';
+import type { ConnectorDetails, ConnectorOffset, ConnectorRow, Plugin, PluginSetting } from '../api/services.ts';
 import { NEVER_SECRET } from '../core/connect-configs.ts';
+import { CONNECTOR_ORDERS } from '../core/list-orders.ts';
 import { paginate } from '../core/paging.ts';
 import { ConsoleError } from '../host/console-error.ts';
 import { segment } from '../host/rest-service.ts';
-import { type Api, PAGE_QUERY, type RequestContext, typed } from './api.ts';
+import { type Api, type RequestContext, typed } from './api.ts';
+import { listQuery } from './lists.ts';
 
 type StringMap = Readonly<Record<string, string>>;
 
@@ -47,11 +52,15 @@ const UNDECLARED = {
   documentation: '',
 };
 const CONFIG = object({ config: mapOf(v.string()) });
+const CHANGE = object({ config: mapOf(v.string()), former: maybe(mapOf(v.string())) });
+/** The name of such a setting may suggest a secret, but a single word as its value only chooses a method. */
+const CHOICE = /\.(type|method|mode|source)=\w{1,24}$/;
 const ACTIONS = {
   pause: 'PUT pause',
   resume: 'PUT resume',
   stop: 'PUT stop',
   restart: 'POST restart?includeTasks=true&onlyFailed=true',
+  'restart-all': 'POST restart?includeTasks=true',
 };
 
 /** Checks the user's permission, and then calls Kafka Connect. */
@@ -104,11 +113,43 @@ const fetchDefinitions = (context: RequestContext, plugin = '') =>
 const fetchConfig = (context: RequestContext, name: string) =>
   call<StringMap>(context, 'GET', `/connectors/${segment(name)}/config`);
 
+export async function fetchConfigs(context: RequestContext): Promise<Record<string, StringMap>> {
+  const all = await call<Record<string, { info: { config: StringMap } }>>(context, 'GET', '/connectors?expand=info');
+  return Object.fromEntries(Object.entries(all).map(([name, { info }]) => [name, info.config]));
+}
+
+/** Only a sink has `topics` or `topics.regex`. */
+export const groupOf = (name: string, config: StringMap): string | undefined =>
+  config['topics'] || config['topics.regex'] ? (config['consumer.override.group.id'] ?? `connect-${name}`) : undefined;
+
+export async function topicsOf(context: RequestContext, name: string, config: StringMap): Promise<string[]> {
+  const configured = ['topics', 'topic', 'kafka.topic', 'errors.deadletterqueue.topic.name'].flatMap(
+    (key) => config[key]?.split(',') ?? [],
+  );
+  // A worker may have topic tracking turned off.
+  const used = await call<Record<string, { topics: string[] }>>(
+    context,
+    'GET',
+    `/connectors/${segment(name)}/topics`,
+  ).catch(() => undefined);
+  const all = [...configured, ...(used?.[name]?.topics ?? [])].map((topic) => topic.trim());
+  return [...new Set(all)].filter((topic) => reasonInvalidTopicName(topic) === null).sort();
+}
+
+/** Connect lists the allowed values of a setting only in a validation. This one names no address to connect to. */
+async function fetchSettings(context: RequestContext, plugin: string): Promise<PluginSetting[]> {
+  const [definitions, validated] = await Promise.all([
+    fetchDefinitions(context, plugin),
+    validateConfig(context, { 'connector.class': plugin, name: 'new', topics: 'new' }).catch(() => []),
+  ]);
+  return definitions.map((one) => settingOf(one, [], validated.find(({ name }) => name === one.name)?.choices));
+}
+
 /** Redacts the secrets in a connector configuration, because a JVM worker returns passwords in plain text. */
 async function withoutSecrets(context: RequestContext, config: StringMap): Promise<StringMap> {
   const definitions = await fetchDefinitions(context, config['connector.class']).catch(() => undefined);
   const isSecret = (name: string, value: string): boolean =>
-    mayBeSecret(name, value) ||
+    (mayBeSecret(name, value) && !(CHOICE.test(`${name}=${value}`) && definitions?.some((one) => one.name === name))) ||
     (definitions?.some((one) => one.name === name && one.type === 'PASSWORD') ?? !NEVER_SECRET.test(name));
   const isPlaceholder = (value: string): boolean => /^\$\{[^}]*\}$/.test(value);
   return Object.fromEntries(
@@ -144,15 +185,16 @@ async function validateConfig(context: RequestContext, config: StringMap): Promi
   );
 }
 
-export function connectorRoutes({ route }: Api): Route[] {
-  const pathOf = ({ param }: RequestContext): string => `/connectors/${segment(param('connector'))}`;
+const pathOf = ({ param }: RequestContext): string => `/connectors/${segment(param('connector'))}`;
 
+export function connectorRoutes({ route }: Api): Route[] {
   return [
     route(
       'GET /connectors',
       'Lists connectors',
-      { query: PAGE_QUERY, returns: typed<Page<ConnectorRow>>() },
-      async (context, { query }) => paginate(await listConnectors(context), ({ name }) => name, query),
+      { query: listQuery(CONNECTOR_ORDERS), returns: typed<Page<ConnectorRow>>() },
+      async (context, { query }) =>
+        paginate(await listConnectors(context), ({ name }) => name, query, CONNECTOR_ORDERS),
     ),
     route(
       'GET /connectors/:connector',
@@ -163,18 +205,55 @@ export function connectorRoutes({ route }: Api): Route[] {
           call<Status>(context, 'GET', `${pathOf(context)}/status`),
           fetchConfig(context, context.param('connector')),
         ]);
-        return { ...rowOf(status), config: await withoutSecrets(context, config) };
+        const [shown, topics] = await Promise.all([
+          withoutSecrets(context, config),
+          topicsOf(context, status.name, config),
+        ]);
+        return { ...rowOf(status), config: shown, topics, group: groupOf(status.name, config) };
       },
     ),
-    route('PUT /connectors/:connector', 'Configures a connector', { body: CONFIG }, async (context, { body }) => {
-      const { config } = await body();
-      await context.change({ settings: Object.keys(config) }, async () =>
-        call(
+    route(
+      'GET /connectors/:connector/offsets',
+      'Lists the offsets of a connector',
+      { returns: typed<{ offsets: ConnectorOffset[] }>() },
+      async (context) => {
+        const { offsets } = await call<{ offsets: Record<keyof ConnectorOffset, unknown>[] }>(
           context,
-          'PUT',
-          `${pathOf(context)}/config`,
-          await withSecrets(context, context.param('connector'), config),
-        ),
+          'GET',
+          `${pathOf(context)}/offsets`,
+        );
+        const textOf = (json: unknown): string => redact(JSON.stringify(json));
+        return {
+          offsets: offsets.map(({ partition, offset }) => ({ partition: textOf(partition), offset: textOf(offset) })),
+        };
+      },
+    ),
+  ];
+}
+
+export function connectorChangeRoutes({ route }: Api): Route[] {
+  return [
+    route('POST /connectors/:connector', 'Creates a connector', { body: CONFIG }, async (context, { body }) => {
+      const [name, { config }] = [context.param('connector'), await body()];
+      await context.change({ settings: Object.keys(config) }, () =>
+        call(context, 'POST', '/connectors', { name, config }),
+      );
+    }),
+    route('PUT /connectors/:connector', 'Configures a connector', { body: CHANGE }, async (context, { body }) => {
+      const [name, { config, former }] = [context.param('connector'), await body()];
+      const changed = former && Object.keys({ ...former, ...config }).filter((key) => former[key] !== config[key]);
+      await context.change({ settings: Object.keys(config), changed }, async () => {
+        if (
+          former !== undefined &&
+          !isDeepStrictEqual({ ...former }, await withoutSecrets(context, await fetchConfig(context, name)))
+        )
+          throw new ConsoleError(409, 'The connector was changed meanwhile.', 'Open the dialog again.');
+        await call(context, 'PUT', `${pathOf(context)}/config`, await withSecrets(context, name, config));
+      });
+    }),
+    route('POST /connectors/:connector/tasks/:task/restart', 'Restarts a task', {}, async (context) => {
+      await context.change(undefined, () =>
+        call(context, 'POST', `${pathOf(context)}/tasks/${segment(context.param('task'))}/restart`),
       );
     }),
     route('DELETE /connectors/:connector', 'Deletes a connector', {}, (context) =>
@@ -201,7 +280,7 @@ export function pluginRoutes({ route }: Api): Route[] {
       'Lists the settings of a plugin',
       { returns: settings },
       async (context) => ({
-        settings: (await fetchDefinitions(context, context.param('plugin'))).map((definition) => settingOf(definition)),
+        settings: await fetchSettings(context, context.param('plugin')),
       }),
     ),
     route(

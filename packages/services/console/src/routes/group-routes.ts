@@ -1,4 +1,5 @@
 /** The routes for classic, consumer, share and streams groups: their members, lag and offset resets. */
+
 import type { GroupListing, OffsetSpec, TopicPartition } from '@skarab/client';
 import { nameOf } from '@skarab/client/internal';
 import type { Route } from '@skarab/http';
@@ -7,17 +8,18 @@ import * as v from 'valibot';
 import type { Page } from '../api/common.ts';
 import type { GroupDetails, GroupOffset, GroupRow, ResetRow } from '../api/groups.ts';
 import { timeLagOf } from '../core/history/group-status.ts';
-import type { GroupTrack } from '../core/history/group-track.ts';
+import { type GroupTrack, hasMembers } from '../core/history/group-track.ts';
 import type { OffsetHistory } from '../core/history/offset-history.ts';
 import { ageOf } from '../core/history/position-track.ts';
-import { paginate } from '../core/paging.ts';
+import { GROUP_ORDERS } from '../core/list-orders.ts';
 import { ifKnown, Unknown } from '../core/reading.ts';
 import type { ClusterView } from '../host/cluster-view.ts';
 import { ConsoleError } from '../host/console-error.ts';
-import { kindOf, readCommits } from '../host/groups.ts';
+import { kindOf, readCommits, readDescriptions } from '../host/groups.ts';
 import { type GroupFacts, readGroups, readLogs, topicsOf, trackGroups } from '../host/lag.ts';
-import { allGroups } from '../host/survey.ts';
-import { type Api, PAGE_QUERY, type RequestContext, typed } from './api.ts';
+import { allGroups, survey } from '../host/survey.ts';
+import { type Api, type RequestContext, typed } from './api.ts';
+import { listQuery, loadPage } from './lists.ts';
 
 const RESET = {
   to: v.picklist(['earliest', 'latest', 'time', 'offset', 'shift']),
@@ -33,17 +35,37 @@ async function measure(view: ClusterView, groups: readonly GroupListing[]) {
   const all = await readGroups(view, groups, [...groups]);
   const tracks = await trackGroups(view, before, all, await readLogs(view, all), true);
 
-  return all.map((facts, index) => {
-    const [track, description] = [tracks[index]!, ifKnown(facts.description)];
-    const row: GroupRow = {
-      groupId: track.groupId,
-      kind: kindOf(facts.listing),
-      state: description?.state ?? track.state,
-      memberCount: description?.members.length,
-      topics: topicsOf(facts).sort(),
-      ...view.history.statusOf(track),
-    };
-    return { row, facts, track };
+  return all.map((facts, index) => ({ row: rowOf(view, facts, tracks[index]!), facts, track: tracks[index]! }));
+}
+
+function rowOf(view: ClusterView, facts: GroupFacts, track: GroupTrack): GroupRow {
+  const description = ifKnown(facts.description);
+  return {
+    groupId: track.groupId,
+    kind: kindOf(facts.listing),
+    state: description?.state ?? track.state,
+    memberCount:
+      description?.members.length ?? (facts.description === null && !hasMembers(track.state) ? 0 : undefined),
+    topics: topicsOf(facts).sort(),
+    ...view.history.statusOf(track),
+  };
+}
+
+/** Returns rows for sorting. They come from the survey, whose requests hardly grow with the number of groups. */
+async function surveyedRows(view: ClusterView, names: readonly string[], column: string): Promise<GroupRow[]> {
+  const [all, { groups }] = await Promise.all([allGroups(view), survey(view)]);
+  const [wanted, tracks] = [new Set(names), new Map(groups.map(({ group }) => [group.groupId, group]))];
+  const chosen = all.filter(({ listing }) => wanted.has(listing.groupId) && tracks.has(listing.groupId));
+  // The survey describes only the groups that consume.
+  const isMissing = (facts: GroupFacts) =>
+    column === 'members' && facts.description === null && hasMembers(facts.listing.state);
+  const further = await readDescriptions(
+    view,
+    chosen.filter(isMissing).map(({ listing }) => listing),
+  );
+  return chosen.map((facts) => {
+    const { groupId } = facts.listing;
+    return rowOf(view, isMissing(facts) ? { ...facts, description: further(groupId) } : facts, tracks.get(groupId)!);
   });
 }
 
@@ -123,16 +145,43 @@ async function preview(
   });
 }
 
+/** The audit log gets the former offsets, from which a reset can restore them. */
+async function deleteOffsets(context: RequestContext): Promise<void> {
+  const [{ view, param }, group] = [context, await findGroup(context)];
+  const commits = (await readCommits(view, [group]))(group);
+  if (commits instanceof Unknown) throw new ConsoleError(commits.isForbidden ? 403 : 503, commits.reason);
+  const former = commits
+    .filter(({ topic }) => topic === param('topic'))
+    .map(({ partition, offset }) => ({ partition, offset }));
+  if (former.length === 0) throw new ConsoleError(404, `The group has no offsets in ${param('topic')}.`);
+  await context.change({ former }, () =>
+    kindOf(group) === 'share'
+      ? view.admin.deleteShareGroupOffsets(group.groupId, param('topic'))
+      : view.admin.deleteGroupOffsets(
+          group.groupId,
+          former.map(({ partition }) => ({ topic: param('topic'), partition })),
+        ),
+  );
+}
+
 export function groupRoutes({ route }: Api): Route[] {
   return [
     route(
       'GET /groups',
       'Lists groups',
-      { query: { ...PAGE_QUERY, topic: v.optional(v.string()) }, returns: typed<Page<GroupRow>>() },
+      { query: { ...listQuery(GROUP_ORDERS), topic: v.optional(v.string()) }, returns: typed<Page<GroupRow>>() },
       async ({ view }, { query }) => {
         const listed = await (query.topic === undefined ? view.groupList() : groupsOf(view, query.topic));
-        const { total, rows } = paginate(listed, ({ groupId }) => groupId, query);
-        return { total, rows: (await measure(view, rows)).map(({ row }) => row) };
+        const byName = new Map(listed.map((group) => [group.groupId, group]));
+        const load = async (names: readonly string[]) =>
+          (
+            await measure(
+              view,
+              names.map((name) => byName.get(name)!),
+            )
+          ).map(({ row }) => row);
+        const loadColumn = (names: readonly string[], column: string) => surveyedRows(view, names, column);
+        return loadPage({ names: [...byName.keys()], orders: GROUP_ORDERS, load, loadColumn }, query);
       },
     ),
     route('GET /groups/:group', 'Describes a group', { returns: typed<GroupDetails>() }, async (context) => {
@@ -163,6 +212,7 @@ export function groupRoutes({ route }: Api): Route[] {
       const call = kindOf(group) === 'share' ? 'alterShareGroupOffsets' : 'alterGroupOffsets';
       await context.change(rows, () => context.view.admin[call](group.groupId, offsets));
     }),
+    route('DELETE /groups/:group/offsets/:topic', 'Deletes offsets of a group', {}, deleteOffsets),
     route('DELETE /groups/:group', 'Deletes a group', {}, ({ view, param, change }) =>
       change(undefined, () => view.admin.deleteGroups(param('group'))),
     ),

@@ -1,4 +1,5 @@
 /** The routes that search, export and show records. */
+
 import type { ConsumerRecord } from '@skarab/client';
 import type { Route } from '@skarab/http';
 import { asIs, COUNT, integer, orDigits, type QueryOf } from '@skarab/http/api';
@@ -18,7 +19,8 @@ import { RecordDecoder } from '../records/record-decoder.ts';
 import { MAX_EXPORTED_RECORDS, RecordExport } from '../records/record-export.ts';
 import { RecordSearch, type SearchPlan } from '../records/record-search.ts';
 import { SchemaDecoder } from '../records/schema-decoder.ts';
-import { type Api, FLAG, PAGE_QUERY, type RequestContext, typed } from './api.ts';
+import { type Api, FLAG, type RequestContext, typed } from './api.ts';
+import { LIMIT } from './lists.ts';
 
 const FILTER = v.optional(v.pipe(v.string(), v.maxLength(500)));
 const isDecoder = (name: unknown): boolean =>
@@ -42,7 +44,7 @@ const SEARCH = {
       v.regex(COLUMNS, 'must be up to 12 paths such as value.id or headers.source'),
     ),
   ),
-  limit: PAGE_QUERY.limit,
+  limit: LIMIT,
   cursor: v.optional(v.pipe(v.string(), v.regex(CURSOR))),
   uncommitted: FLAG,
 };

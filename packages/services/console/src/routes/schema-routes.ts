@@ -1,18 +1,29 @@
 /**
  * The schema registry routes. A user sees the subjects of the topics that they may describe, or all subjects with the
- * DESCRIBE permission on the cluster.
+ * DESCRIBE permission on the cluster. Registering a schema needs ALTER on the cluster.
  */
+
 import { ConcurrencyLimit } from '@skarab/base';
 import type { Route } from '@skarab/http';
-import type { RegisteredSchema } from '@skarab/serde';
+import { COUNT, maybe, object } from '@skarab/http/api';
+import type { RegisteredSchema, RegistryError } from '@skarab/serde';
+import * as v from 'valibot';
 import type { Page } from '../api/common.ts';
 import type { Example } from '../api/records.ts';
-import type { SchemaUse, SchemaVersion, SubjectDetails, SubjectRow } from '../api/services.ts';
-import { paginate } from '../core/paging.ts';
+import type {
+  CompatibilityResult,
+  NewSchema,
+  SchemaUse,
+  SchemaVersion,
+  SubjectDetails,
+  SubjectRow,
+} from '../api/services.ts';
+import { SUBJECT_ORDERS } from '../core/list-orders.ts';
 import type { Cluster } from '../host/cluster.ts';
 import { ConsoleError, unlessKafkaError } from '../host/console-error.ts';
 import { segment } from '../host/rest-service.ts';
-import { type Api, PAGE_QUERY, type RequestContext, typed } from './api.ts';
+import { type Api, type RequestContext, typed } from './api.ts';
+import { listQuery, loadPage } from './lists.ts';
 
 export function requireRegistry({ cluster }: RequestContext): NonNullable<Cluster['registry']> {
   if (cluster.registry === undefined)
@@ -41,29 +52,39 @@ async function requireSubject(context: RequestContext): Promise<string> {
 const get = async <Result>(context: RequestContext, path: string, query = {}): Promise<Result> =>
   (await requireRegistry(context).client.call('GET', path, { query })) as Result;
 
+async function rowsOf(context: RequestContext, subjects: readonly string[]): Promise<SubjectRow[]> {
+  const limit = new ConcurrencyLimit(8);
+  const rowOf = async (subject: string): Promise<SubjectRow> => {
+    const { schemaType = 'AVRO', version } = await get<RegisteredSchema>(
+      context,
+      `/subjects/${segment(subject)}/versions/latest`,
+    );
+    return { subject, schemaType, latestVersion: version! };
+  };
+  const found = await Promise.all(
+    subjects.map((subject) => limit.run(() => unlessKafkaError(rowOf(subject)), context.request.signal)),
+  );
+  return found.filter((row) => row !== undefined);
+}
+
+const versionOf = ({ version, id, schemaType = 'AVRO', schema, references }: RegisteredSchema): SchemaVersion => ({
+  version: version!,
+  id,
+  schemaType,
+  schema,
+  references,
+});
+
 export function schemaRoutes({ route }: Api): Route[] {
   return [
     route(
       'GET /subjects',
       'Lists subjects',
-      { query: PAGE_QUERY, returns: typed<Page<SubjectRow>>() },
+      { query: listQuery(SUBJECT_ORDERS), returns: typed<Page<SubjectRow>>() },
       async (context, { query }) => {
         const isVisible = await visibility(context);
-        const { total, rows } = paginate(
-          (await get<string[]>(context, '/subjects')).filter(isVisible),
-          (name) => name,
-          query,
-        );
-        const limit = new ConcurrencyLimit(8);
-        const rowOf = async (subject: string): Promise<SubjectRow> => {
-          const { schemaType = 'AVRO', version } = await get<RegisteredSchema>(
-            context,
-            `/subjects/${segment(subject)}/versions/latest`,
-          );
-          return { subject, schemaType, latestVersion: version! };
-        };
-        const found = await Promise.all(rows.map((subject) => limit.run(() => unlessKafkaError(rowOf(subject)))));
-        return { total, rows: found.filter((row) => row !== undefined) };
+        const names = (await get<string[]>(context, '/subjects')).filter(isVisible);
+        return loadPage({ names, orders: SUBJECT_ORDERS, load: (some) => rowsOf(context, some) }, query);
       },
     ),
     route(
@@ -103,8 +124,73 @@ export function schemaRoutes({ route }: Api): Route[] {
       { returns: typed<SchemaVersion>() },
       async (context) => {
         const path = `/subjects/${await requireSubject(context)}/versions/${segment(context.param('version'))}`;
-        const { version, id, schemaType = 'AVRO', schema } = await get<RegisteredSchema>(context, path);
-        return { version: version!, id, schemaType, schema };
+        return versionOf(await get<RegisteredSchema>(context, path));
+      },
+    ),
+  ];
+}
+
+const SCHEMA = {
+  schemaType: v.picklist(['AVRO', 'PROTOBUF', 'JSON']),
+  schema: v.string(),
+  references: maybe(v.array(object({ name: v.string(), subject: v.string(), version: COUNT }))),
+};
+
+/** Resolves with the number of the latest version, or with 0 if the subject does not exist. */
+const latestVersionOf = (context: RequestContext): Promise<number> =>
+  get<number[]>(context, `/subjects/${segment(context.param('subject'))}/versions`).then(
+    (versions) => versions.at(-1) ?? 0,
+    (error: RegistryError) => (error.code === 'SUBJECT_NOT_FOUND' ? 0 : Promise.reject(error)),
+  );
+
+/** Checks against as many versions as the subject's compatibility level demands, and not only against the latest. */
+async function checkCompatibility(context: RequestContext, body: NewSchema): Promise<CompatibilityResult> {
+  const path = `/compatibility/subjects/${segment(context.param('subject'))}/versions`;
+  const result = await requireRegistry(context).client.call('POST', path, { query: { verbose: true }, body });
+  const { is_compatible: isCompatible, messages = [] } = result as { is_compatible: boolean; messages?: string[] };
+  return { isCompatible, messages: isCompatible ? [] : messages };
+}
+
+export function registrationRoutes({ route }: Api): Route[] {
+  return [
+    route(
+      'POST /subjects/:subject/compatibility',
+      'Checks a schema',
+      { body: object(SCHEMA), returns: typed<CompatibilityResult>() },
+      async (context, { body }) => {
+        await context.view.requirePermission('ALTER');
+        return checkCompatibility(context, await body());
+      },
+    ),
+    route(
+      'POST /subjects/:subject/versions',
+      'Registers a schema',
+      { body: object({ ...SCHEMA, after: maybe(COUNT) }), returns: typed<SchemaVersion>() },
+      async (context, { body }) => {
+        const { after, ...schema } = await body();
+        let registered: SchemaVersion | undefined;
+        const details = () => ({
+          schemaType: schema.schemaType,
+          after,
+          id: registered?.id,
+          version: registered?.version,
+        });
+        return context.change(details, async () => {
+          await context.view.requirePermission('ALTER');
+          const [{ client }, path] = [requireRegistry(context), `/subjects/${segment(context.param('subject'))}`];
+          const latest = await latestVersionOf(context);
+          if (after !== undefined && after !== latest)
+            throw new ConsoleError(
+              409,
+              `The subject now has version ${latest}.`,
+              'Open its page, and compare with that version.',
+            );
+          const { isCompatible, messages } = await checkCompatibility(context, schema);
+          if (!isCompatible) throw new ConsoleError(409, 'The schema is not compatible.', messages.join(' '));
+          await client.call('POST', `${path}/versions`, { body: schema });
+          registered = versionOf((await client.call('POST', path, { body: schema })) as RegisteredSchema);
+          return registered;
+        });
       },
     ),
   ];

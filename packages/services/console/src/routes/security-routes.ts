@@ -1,12 +1,15 @@
 /** The routes for ACLs, SCRAM users and quotas. */
+
 import type { Acl } from '@skarab/client';
 import type { Route } from '@skarab/http';
 import { mapOf, object } from '@skarab/http/api';
 import * as v from 'valibot';
 import type { AclRow, QuotaRow, UserRow } from '../api/cluster.ts';
 import type { Page } from '../api/common.ts';
+import { ACL_ORDERS, QUOTA_ORDERS, USER_ORDERS } from '../core/list-orders.ts';
 import { paginate } from '../core/paging.ts';
-import { type Api, PAGE_QUERY, typed } from './api.ts';
+import { type Api, typed } from './api.ts';
+import { listQuery } from './lists.ts';
 
 const NAME = v.pipe(v.string(), v.nonEmpty());
 /** Every field is required, because a DeleteAcls filter treats a missing field as "any". */
@@ -42,15 +45,18 @@ const QUOTA = object({
 });
 
 export function securityRoutes({ route }: Api): Route[] {
-  const query = PAGE_QUERY;
-
   return [
-    route('GET /acls', 'Lists ACLs', { query, returns: typed<Page<AclRow>>() }, async ({ view }, input) =>
-      paginate(
-        await view.admin.describeAcls(),
-        (acl) => `${acl.principal} ${acl.resourceType} ${acl.resourceName} ${acl.operation}`,
-        input.query,
-      ),
+    route(
+      'GET /acls',
+      'Lists ACLs',
+      { query: listQuery(ACL_ORDERS), returns: typed<Page<AclRow>>() },
+      async ({ view }, input) =>
+        paginate<AclRow>(
+          await view.admin.describeAcls(),
+          (acl) => `${acl.principal} ${acl.resourceType} ${acl.resourceName} ${acl.operation}`,
+          input.query,
+          ACL_ORDERS,
+        ),
     ),
     route('POST /acls', 'Creates an ACL', { body: ACL }, async ({ view, change }, { body }) => {
       const acl = await body();
@@ -60,14 +66,19 @@ export function securityRoutes({ route }: Api): Route[] {
       const acl = await body();
       await change(acl, () => view.admin.deleteAcls(acl));
     }),
-    route('GET /users', 'Lists users', { query, returns: typed<Page<UserRow>>() }, async ({ view }, input) => {
-      const users = await view.admin.describeScramCredentials();
-      const rows = users.map(({ user, credentials }) => ({
-        name: user,
-        mechanisms: credentials.map(({ mechanism }) => mechanism),
-      }));
-      return paginate(rows, ({ name }) => name, input.query);
-    }),
+    route(
+      'GET /users',
+      'Lists users',
+      { query: listQuery(USER_ORDERS), returns: typed<Page<UserRow>>() },
+      async ({ view }, input) => {
+        const users = await view.admin.describeScramCredentials();
+        const rows = users.map(({ user, credentials }) => ({
+          name: user,
+          mechanisms: credentials.map(({ mechanism }) => mechanism),
+        }));
+        return paginate(rows, ({ name }) => name, input.query, USER_ORDERS);
+      },
+    ),
     route(
       'PUT /users/:user',
       'Sets the password of a user',
@@ -87,8 +98,17 @@ export function securityRoutes({ route }: Api): Route[] {
             await view.admin.alterScramCredentials({ user, mechanism, password: null });
       }),
     ),
-    route('GET /quotas', 'Lists quotas', { query, returns: typed<Page<QuotaRow>>() }, async ({ view }, input) =>
-      paginate(await view.admin.describeQuotas(), ({ entity }) => Object.values(entity).join(' '), input.query),
+    route(
+      'GET /quotas',
+      'Lists quotas',
+      { query: listQuery(QUOTA_ORDERS), returns: typed<Page<QuotaRow>>() },
+      async ({ view }, input) =>
+        paginate(
+          await view.admin.describeQuotas(),
+          ({ entity }) => Object.values(entity).join(' '),
+          input.query,
+          QUOTA_ORDERS,
+        ),
     ),
     route('PUT /quotas', 'Changes quotas', { body: QUOTA }, async ({ view, change }, { body }) => {
       const quota = await body();

@@ -1,4 +1,8 @@
-/** The topic routes. The topic list fetches details from Kafka only for the topics on the current page. */
+/**
+ * The topic routes. The topic list fetches details from Kafka only for the topics on the current page, and for the
+ * column by which it is sorted.
+ */
+
 import type { ConfigEntry, TopicDescription } from '@skarab/client';
 import { nameOf } from '@skarab/client/internal';
 import type { Route } from '@skarab/http';
@@ -8,11 +12,14 @@ import type { Page } from '../api/common.ts';
 import type { PartitionRow, TopicDetails, TopicRow } from '../api/topics.ts';
 import { isOffline, isUnderMinIsr, isUnderReplicated, MIN_ISR } from '../core/health/partition-rules.ts';
 import { ownerOf } from '../core/internal-topics.ts';
-import { paginate, sumOf } from '../core/paging.ts';
+import { TOPIC_ORDERS } from '../core/list-orders.ts';
+import { sumOf } from '../core/paging.ts';
 import { type ClusterView, onlinePartitions } from '../host/cluster-view.ts';
 import { partialResults, unlessKafkaError } from '../host/console-error.ts';
-import { type Api, FLAG, PAGE_QUERY, typed } from './api.ts';
+import { allTopics } from '../host/survey.ts';
+import { type Api, FLAG, typed } from './api.ts';
 import { configsOf, TIERING } from './broker-routes.ts';
+import { listQuery, loadPage } from './lists.ts';
 
 const POLICY = 'cleanup.policy';
 const PARTITIONS = maybe(integer(1, 100_000));
@@ -75,29 +82,41 @@ function rowOf(
   };
 }
 
+/** With a `column`, this leaves out the requests that only other columns need. */
+async function rowsOf(view: ClusterView, topics: readonly TopicDescription[], column?: string): Promise<TopicRow[]> {
+  const topicsFor = (...columns: string[]) => (column === undefined || columns.includes(column) ? topics : []);
+  const queries = topicsFor('state', 'cleanup').map(({ name }) => ({
+    type: 'TOPIC' as const,
+    name,
+    configs: [POLICY, MIN_ISR],
+  }));
+  const [partitionsOf, described] = await Promise.all([
+    measure(view, topicsFor('records')),
+    unlessKafkaError(partialResults(view.admin.describeConfigs(queries))),
+  ]);
+  const configs = new Map(described?.map(({ name, configs }) => [name, configs]));
+  return topics.map((topic) => rowOf(view, topic, partitionsOf(topic), configs.get(topic.name)));
+}
+
 export function topicRoutes({ route }: Api): Route[] {
   return [
     route(
       'GET /topics',
       'Lists topics',
-      { query: { ...PAGE_QUERY, internal: FLAG }, returns: typed<Page<TopicRow>>() },
+      { query: { ...listQuery(TOPIC_ORDERS), internal: FLAG }, returns: typed<Page<TopicRow>>() },
       async ({ view }, { query }) => {
         const hasAll = query.internal || query.search !== '';
         const listed = (await view.topicList()).filter((topic) => hasAll || ownerOf(topic) === undefined);
-        const { total, rows } = paginate(listed, ({ name }) => name, query);
-        const topics = await view.describe(rows.map(({ name }) => name));
-        const [partitionsOf, described] = await Promise.all([
-          measure(view, topics),
-          unlessKafkaError(
-            partialResults(
-              view.admin.describeConfigs(
-                topics.map(({ name }) => ({ type: 'TOPIC' as const, name, configs: [POLICY, MIN_ISR] })),
-              ),
-            ),
-          ),
-        ]);
-        const configs = new Map(described?.map(({ name, configs }) => [name, configs]));
-        return { total, rows: topics.map((topic) => rowOf(view, topic, partitionsOf(topic), configs.get(topic.name))) };
+        const load = async (names: readonly string[]) => rowsOf(view, await view.describe(names));
+        const loadColumn = async (names: readonly string[], column: string) => {
+          const wanted = new Set(names);
+          return rowsOf(
+            view,
+            (await allTopics(view)).described.filter(({ name }) => wanted.has(name)),
+            column,
+          );
+        };
+        return loadPage({ names: listed.map(({ name }) => name), orders: TOPIC_ORDERS, load, loadColumn }, query);
       },
     ),
     route(

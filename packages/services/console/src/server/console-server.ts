@@ -1,4 +1,5 @@
 /** The console as a service: it wires the page, the login and the API to its clusters. */
+
 import { ConfigError } from '@skarab/base';
 import { type OptionsOf, resolveSettings } from '@skarab/config/settings';
 import { isLoopback, withoutEffect } from '@skarab/http';
@@ -12,15 +13,17 @@ import { loginRoutes } from '../login/login-routes.ts';
 import { Sessions } from '../login/sessions.ts';
 import { Api, type ConsoleDependencies } from '../routes/api.ts';
 import { brokerRoutes } from '../routes/broker-routes.ts';
-import { connectorRoutes, pluginRoutes } from '../routes/connector-routes.ts';
+import { connectorChangeRoutes, connectorRoutes, pluginRoutes } from '../routes/connector-routes.ts';
+import { deletionRoutes } from '../routes/deletion-routes.ts';
 import { groupRoutes } from '../routes/group-routes.ts';
 import { healthRoutes } from '../routes/health-routes.ts';
+import { linkRoutes } from '../routes/link-routes.ts';
 import { pageRoutes } from '../routes/page-routes.ts';
 import { produceRoutes } from '../routes/produce-routes.ts';
 import { rebalanceRoutes } from '../routes/rebalance-routes.ts';
 import { recordRoutes } from '../routes/record-routes.ts';
 import { redriveRoutes } from '../routes/redrive-routes.ts';
-import { schemaRoutes } from '../routes/schema-routes.ts';
+import { registrationRoutes, schemaRoutes } from '../routes/schema-routes.ts';
 import { securityRoutes } from '../routes/security-routes.ts';
 import { topicRoutes } from '../routes/topic-routes.ts';
 import { consoleSettings } from './console-settings.ts';
@@ -57,11 +60,15 @@ const CLUSTER_ROUTES = [
   recordRoutes,
   produceRoutes,
   redriveRoutes,
+  deletionRoutes,
   groupRoutes,
   brokerRoutes,
   securityRoutes,
   schemaRoutes,
+  registrationRoutes,
+  linkRoutes,
   connectorRoutes,
+  connectorChangeRoutes,
   pluginRoutes,
   rebalanceRoutes,
 ];

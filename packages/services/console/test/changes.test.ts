@@ -1,0 +1,171 @@
+import assert from 'node:assert/strict';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import type { Admin, Producer } from '@skarab/client';
+import { SchemaRegistry } from '@skarab/serde';
+import type { Service } from '@skarab/service';
+import { startBroker, type TestBroker } from '@skarab/testing';
+import { eventually } from '../../../../tests/harness/eventually.ts';
+import type { Page } from '../src/api/common.ts';
+import type { CompatibilityResult, SchemaVersion } from '../src/api/services.ts';
+import type { DeletionPreview } from '../src/api/topics.ts';
+import { GROUP_ORDERS, type Orders, SUBJECT_ORDERS, TOPIC_ORDERS } from '../src/core/list-orders.ts';
+import { sortedBy } from '../src/core/sorting.ts';
+import { startConsole, Visitor } from './visitor.ts';
+
+const directory = mkdtempDisposableSync(join(tmpdir(), 'changes-'));
+const auditFile = join(directory.path, 'audit.jsonl');
+let broker: TestBroker;
+let admin: Admin;
+let producer: Producer;
+let registry: SchemaRegistry;
+let server: Service;
+let visitor: Visitor;
+
+before(async () => {
+  broker = await startBroker({ schemaRegistry: true, config: { 'log.retention.ms': -1 } });
+  const kafka = await broker.client();
+  [admin, producer] = [kafka.admin(), kafka.producer()];
+  registry = new SchemaRegistry({ url: broker.schemaRegistryUrl });
+  server = await startConsole(broker.bootstrapServers, {
+    'read.only': 'false',
+    'schema.registry.url': broker.schemaRegistryUrl,
+    'connect.url': 'http://127.0.0.1:1',
+    'audit.log.file': auditFile,
+  });
+  visitor = new Visitor(server);
+});
+
+after(async () => {
+  await Promise.all([server.close(), admin.close(), producer.close()]);
+  await broker.close();
+  directory.remove();
+});
+
+const avro = (...fields: object[]) => ({
+  schemaType: 'AVRO' as const,
+  schema: JSON.stringify({ type: 'record', name: 'A', fields }),
+});
+const audited = (pattern: RegExp): void => assert.match(readFileSync(auditFile, 'utf8'), pattern);
+
+test('an unknown value comes last in both directions', () => {
+  const values = [2, undefined, 10, Number.NaN, 0];
+  assert.deepEqual(
+    sortedBy(values, (value) => value),
+    [0, 2, 10, undefined, Number.NaN],
+  );
+  assert.deepEqual(
+    sortedBy(values, (value) => value, true),
+    [10, 2, 0, undefined, Number.NaN],
+  );
+});
+
+test('topics, groups and subjects sort by each column across all pages', async () => {
+  for (const [index, n] of [2, 0, 3, 1].entries()) {
+    const name = `sorted-${index}`;
+    await admin.createTopics({ name, partitions: 1 + n, configs: { 'cleanup.policy': n % 2 ? 'compact' : 'delete' } });
+    for (let count = 0; count <= n; count++) {
+      await producer.send({ topic: name, partition: 0, key: `${count}`, value: 'x', timestamp: 1e12 - n * 1e10 });
+      await registry.register(name, avro({ name: `f${count}`, type: 'int', default: 0 }));
+    }
+    await admin.alterGroupOffsets(name, { topic: name, partition: 0, offset: 0 });
+  }
+
+  const namesIn = async (list: string, orders: Orders<never>, query: string) =>
+    (await visitor.get<Page<never>>(`${list}?search=sorted&${query}`)).rows.map((row) => orders['name']!(row));
+  for (const [list, orders, column] of [
+    ['topics', TOPIC_ORDERS, 'size'],
+    ['groups', GROUP_ORDERS, 'lag'],
+    ['subjects', SUBJECT_ORDERS, 'version'],
+  ] as const) {
+    await eventually(async () =>
+      assert.deepEqual(await namesIn(list, orders, `sort=-${column}&limit=2`), ['sorted-2', 'sorted-0']),
+    );
+    // A rate changes with each sample.
+    for (const sort of Object.keys(orders).flatMap((name) => (name === 'rate' ? [] : [name, `-${name}`]))) {
+      const pages = await Promise.all([0, 2].map((skip) => namesIn(list, orders, `sort=${sort}&limit=2&skip=${skip}`)));
+      assert.deepEqual(pages.flat(), await namesIn(list, orders, `sort=${sort}`), `${list} by ${sort}`);
+    }
+    assert.match(await visitor.outcome('GET', `${list}?sort=constructor`), /^400/);
+  }
+});
+
+test('a deletion removes what its preview has shown, and nothing newer or of a new topic with that name', async () => {
+  await admin.createTopics({ name: 'old', partitions: 2 });
+  for (const [partition, timestamp] of [
+    [0, 10],
+    [0, 50],
+    [0, 20],
+    [1, 10],
+  ] as const)
+    await producer.send({ topic: 'old', partition, timestamp, value: `${partition} ${timestamp}` });
+  const preview = async (query: string) => {
+    const { topicId, rows } = await visitor.get<DeletionPreview>(`topics/old/deletion-preview?${query}`);
+    return { topicId, rows: rows.map(({ partition, before }) => ({ partition, before })) };
+  };
+  assert.deepEqual((await preview('before=offset&at=9&partition=0')).rows, [{ partition: 0, before: 3 }]);
+  const deletion = await preview('before=time&at=30');
+  await producer.send({ topic: 'old', partition: 1, timestamp: 5, value: 'late' });
+  await visitor.call('DELETE', 'topics/old/records', deletion);
+  const { records } = await visitor.search('old', { from: 'oldest' });
+  assert.deepEqual(
+    records.map(({ value }) => value.text),
+    ['late', '0 50', '0 20'],
+  );
+  audited(/"Deletes records".*"before":1.*succeeded/);
+
+  await admin.deleteTopics('old');
+  await admin.createTopics({ name: 'old', partitions: 2 });
+  assert.match(await visitor.outcome('DELETE', 'topics/old/records', deletion), /^409.*created again/);
+});
+
+test('the offsets of one topic are deleted, and the audit log keeps them', async () => {
+  await admin.createTopics(['left', 'right'].map((name) => ({ name, partitions: 1 })));
+  await admin.alterGroupOffsets(
+    'both',
+    ['left', 'right'].map((topic) => ({ topic, partition: 0, offset: 7 })),
+  );
+  await eventually(() => visitor.call('DELETE', 'groups/both/offsets/left'));
+  assert.deepEqual(
+    (await admin.listGroupOffsets('both')).offsets.map(({ topic }) => topic),
+    ['right'],
+  );
+  audited(/"former":\[\{"partition":0,"offset":7\}\].*succeeded/);
+});
+
+test('a schema is registered only if it is compatible with all that its level demands, and with what the user saw', async () => {
+  const check = (schema: object) =>
+    visitor.call<CompatibilityResult>('POST', 'subjects/new-value/compatibility', schema);
+  const register = (schema: object, after: number) =>
+    visitor.outcome('POST', 'subjects/new-value/versions', { ...schema, after });
+  const [id, note] = [
+    { name: 'id', type: 'int' },
+    { name: 'note', type: 'string' },
+  ];
+  assert.equal((await check(avro(id))).isCompatible, true);
+  assert.match(
+    await visitor.outcome('POST', 'subjects/new-value/compatibility', { ...avro(), schema: '{' }),
+    /^422|"isCompatible":false/,
+  );
+  assert.match(await register(avro(id), 0), /^200.*"version":1/);
+  await registry.setCompatibilityLevel('BACKWARD_TRANSITIVE', 'new-value');
+  assert.match(await register(avro(id, { ...note, default: '' }), 0), /^409.*now has version 1/);
+  assert.match(await register(avro(id, { ...note, default: '' }), 1), /^200.*"version":2/);
+
+  // It could read version 2, but not version 1.
+  assert.match(String((await check(avro(id, note))).messages), /note/);
+  assert.match(await register(avro(id, note), 2), /^409.*not compatible/);
+  assert.equal((await visitor.get<SchemaVersion>('subjects/new-value/versions/latest')).version, 2);
+  audited(/"Registers a schema".*"version":2.*succeeded/);
+});
+
+test('a topic and its subject link to each other, and a service that is down gives unknown links', async () => {
+  await admin.createTopics({ name: 'linked' });
+  await registry.register('linked-value', avro());
+  await visitor.until('links?topic=linked', (links) =>
+    assert.deepEqual(links, { subjects: ['linked-value'], connectors: null }),
+  );
+  assert.deepEqual(await visitor.get('links?subject=linked-value'), { topics: ['linked'], connectors: null });
+});
