@@ -338,15 +338,19 @@ test('warns of the lookups that cannot be exact, and not once their remedy is ap
     /holds back/,
   );
   const copied = (app: Topology) => suppressed(app).toStream().repartition({ name: 'r' }).toTable({ name: 't' });
-  assert.equal(
+  assert.match(
     reasonOf((app) => app.stream(a).join(copied(app), String)),
-    '',
+    /holds back/,
   );
 
-  const windows = (app: Topology, input: typeof a) =>
-    app.stream(input).groupByKey().windowedBy({ size: 10 }).count({ name: input.name, emit: 'final' });
+  const windows = (app: Topology, input: typeof a, emit: 'final' | 'updates') =>
+    app.stream(input).groupByKey().windowedBy({ size: 10 }).count({ name: input.name, emit });
   assert.match(
-    reasonOf((app) => windows(app, a).toStream().join(windows(app, b), String)),
+    reasonOf((app) =>
+      windows(app, a, 'final')
+        .toStream()
+        .join(windows(app, b, 'updates'), String),
+    ),
     /windows keep no/,
   );
 });

@@ -339,7 +339,6 @@ export function aggregateTable(grouping: Grouping, definition: AggregationDefini
     const changes = changeSerde(value!);
     const topic = { name: `${grouping.name ?? store.name}-repartition`, isInternal: true };
     const writer = addSink(graph, sinkName, [node], { topic, key: key!, value: changes, usesInnerKey: false });
-    writer.carriesChanges = true;
     grouping.repartitioned = addInternalSource(graph, sourceName, writer, key!, changes);
   }
 

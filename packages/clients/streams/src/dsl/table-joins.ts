@@ -189,7 +189,6 @@ function addRequests(
 
   const sender = graph.process(senderName, [left.node], subscribe(spec, left.isVersioned));
   const sink = addSink(graph, sinkName, [sender], { topic, key, value: subscriptionSerde, usesInnerKey: true });
-  sink.carriesChanges = true;
   const requests = addInternalSource(graph, sourceName, sink, key, subscriptionSerde);
   copartition(right, requests);
   return { spec, requests };
@@ -210,6 +209,5 @@ function addResponses(spec: ForeignKeyJoinSpec, requests: Flow, left: Flow, righ
   const partition = (response: unknown) => (response as Response).partition;
   const sinkName = nameOf('KTABLE-SINK', 'subscription-response-sink');
   const sink = addSink(graph, sinkName, responders, { topic, key: bytes, value, usesInnerKey: false, partition });
-  sink.carriesChanges = true;
   return addInternalSource(graph, nameOf('KTABLE-SOURCE', 'subscription-response-source'), sink, left.key!, value);
 }

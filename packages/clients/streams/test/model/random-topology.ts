@@ -209,7 +209,8 @@ export class RandomTopology {
 
   #table(depth: number): ModelTable {
     const earlier = this.#reusable(this.#tables);
-    if (depth === 0 && earlier.length > 0 && this.#random.int(2) === 0) return this.#pick(earlier);
+    if (depth === 0 && earlier.length > 0 && this.#random.int(this.#readers.length > 0 ? 5 : 2) === 0)
+      return this.#pick(earlier);
     const built = depth === 0 ? this.#firstTable() : this.#tableStep(this.#table(depth - 1), depth - 1);
     const versions = new Map<number, ReadonlyMap<string, number>>();
     const table = { ...built, at: (timeMs: number) => getOrInsert(versions, timeMs, () => built.at(timeMs)) };

@@ -5,7 +5,7 @@ import { StagedStore } from '../state/staged-store.ts';
 import { withAncestors } from '../topology/dependencies.ts';
 import { fullNameOf, type GraphNode, type TopicRef } from '../topology/graph-node.ts';
 import { type TimedRepartition, topicsOf } from '../topology/lineage.ts';
-import { holdsRecords, type LookupPlan } from '../topology/lookups.ts';
+import type { LookupPlan } from '../topology/lookups.ts';
 import type { Plan } from '../topology/plan.ts';
 import { assignStages } from '../topology/stages.ts';
 import { sortedNameOf } from '../topology/store-plan.ts';
@@ -60,7 +60,11 @@ export function openStages(
     trailed: new Map(nodes.map((node) => [node.name, lookups.trailing.get(node) ?? []])),
     users: new Map(),
   };
-  const lastPorts = sortingPorts(ports, findSortedSinks(nodes, sorted, applicationId), () => contexts.at(-1)!);
+  const sortedSinks = topicsOf(
+    sorted.filter(({ source }) => nodes.includes(source!.writer!)),
+    applicationId,
+  );
+  const lastPorts = sortingPorts(ports, sortedSinks, () => contexts.at(-1)!);
 
   for (let count = Math.max(...stages.values()); count >= 0; count--) {
     const [next] = contexts;
@@ -93,18 +97,6 @@ export function openStages(
   }
 
   return { contexts, queues: orderQueues(queues, lookups) };
-}
-
-/** Returns the sorted topics that `nodes` write, and whether their records have an order to keep. */
-function findSortedSinks(nodes: readonly GraphNode[], sorted: readonly GraphNode[], applicationId: string) {
-  const topics = new Map<string, { keepsOrder: boolean }>();
-  for (const {
-    topics: [topic],
-    writer,
-  } of sorted.map(({ source }) => source!))
-    if (nodes.includes(writer!))
-      topics.set(fullNameOf(topic!, applicationId), { keepsOrder: ![...withAncestors([writer!])].some(holdsRecords) });
-  return topics;
 }
 
 /** Tells each queue which others it waits for, and returns them in the order in which they win ties. */

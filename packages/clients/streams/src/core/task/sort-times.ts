@@ -23,34 +23,22 @@ export function withoutSortTime(headers: readonly Header[]): readonly Header[] {
   return headers.some(isSortTime) ? headers.filter((header) => !isSortTime(header)) : headers;
 }
 
-/**
- * Returns ports that add sort times to the records of some topics. `keepsOrder` is false for a topic whose records an
- * earlier step holds back. They have no order to keep, and are sorted by their timestamps.
- */
-export function sortingPorts(
-  ports: TaskPorts,
-  topics: ReadonlyMap<string, { readonly keepsOrder: boolean }>,
-  contextOf: () => TaskContext,
-): TaskPorts {
-  if (topics.size === 0) return ports;
+/** Returns ports that add sort times to the records of `topics`. */
+export function sortingPorts(ports: TaskPorts, topics: readonly string[], contextOf: () => TaskContext): TaskPorts {
+  if (topics.length === 0) return ports;
   return {
     ...ports,
     send(record) {
       const { topic, timestamp, headers } = record;
-      const keepsOrder = topics.get(topic)?.keepsOrder;
-      if (keepsOrder === undefined) return ports.send(record);
+      if (!topics.includes(topic)) return ports.send(record);
 
       const context = contextOf();
-      const highest = keepsOrder ? context.time(`${topic}#sent`) : { ms: -1 };
+      const highest = context.time(`${topic}#sent`);
       // One record from the future must not delay all records after it.
-      highest.ms = Math.max(
-        highest.ms,
-        timestamp > context.nowMs + MAX_STEP_MS ? Math.floor(context.nowMs) : timestamp,
-      );
-      return ports.send({
-        ...record,
-        headers: [...headers, { key: HEADER, value: withTimestamp(NO_BYTES, highest.ms) }],
-      });
+      const timeMs = timestamp > context.nowMs + MAX_STEP_MS ? Math.floor(context.nowMs) : timestamp;
+      highest.ms = Math.max(highest.ms, timeMs);
+      const header = { key: HEADER, value: withTimestamp(NO_BYTES, highest.ms) };
+      return ports.send({ ...record, headers: [...headers, header] });
     },
   };
 }

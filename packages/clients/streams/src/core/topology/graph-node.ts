@@ -58,8 +58,6 @@ export interface GraphNode {
   resolvesResponses?: boolean;
   /** Whether the node is a windowed aggregation with `emit: 'final'`. */
   emitsFinal?: boolean;
-  /** Whether a sink node writes the changes of a table, which are valid only in their order. */
-  carriesChanges?: boolean;
 }
 
 export function fullNameOf({ name, isInternal }: TopicRef, applicationId: string): string {

@@ -37,7 +37,7 @@ interface Lookup {
 
 const REASONS = {
   delayed:
-    'the table is computed from results that an earlier step holds back; repartition them before they reach a table',
+    'the table is computed from results that an earlier step holds back beyond their timestamps; compute it from updates, or join the two streams',
   cyclic:
     'an input must go ahead to compute the table, and the same task also needs it in order; repartition the stream, or join it with each table by itself',
   windowed: 'the stream is out of order, and windows keep no earlier values; join the windows of both as tables',
@@ -62,7 +62,9 @@ export function planLookups(groups: readonly (readonly GraphNode[])[]): LookupPl
     const upstream = [...dependencies.acrossTasks(lookup.writers)];
     const internal = upstream.filter(({ source }) => source?.writer !== undefined);
     const wider = new InputOrder(dependencies, new Set([...order.sorted, ...internal]));
-    if (isComputedLate(lookup, upstream)) warn(lookup, 'delayed');
+    // A stream that waited for held results would lag by the length of their window, or for ever if their input is
+    // quiet.
+    if (upstream.some(holdsRecords)) warn(lookup, 'delayed');
     else if (wider.isPossible) order = wider;
     else warn(lookup, 'cyclic');
   }
@@ -80,20 +82,11 @@ export function planLookups(groups: readonly (readonly GraphNode[])[]): LookupPl
 }
 
 /** Whether the node emits records after later ones have passed. */
-export function holdsRecords({ stores, emitsFinal }: GraphNode): boolean {
+function holdsRecords({ stores, emitsFinal }: GraphNode): boolean {
   return emitsFinal || stores.some(({ layout }) => layout.kind === 'plain' || layout.kind === 'suppress');
 }
 
 const mayCache = ({ stores, readsTables }: GraphNode) => !readsTables && stores.some(({ isGlobal }) => !isGlobal);
-
-function isComputedLate({ store, writers }: Lookup, upstream: readonly GraphNode[]): boolean {
-  const needsOrder = (node: GraphNode): boolean =>
-    writers.includes(node) ||
-    node.carriesChanges ||
-    (mayCache(node) && node.stores.some(({ layout }) => layout.kind === 'key-value' || layout.kind === 'versioned'));
-  const before = withAncestors(upstream.filter(needsOrder).flatMap(({ parents }) => parents));
-  return store.layout.kind === 'suppress' || [...before].some(holdsRecords);
-}
 
 function isOutOfOrder({ parents }: GraphNode, sorted: ReadonlySet<GraphNode>): boolean {
   return [...withAncestors(parents)].some((node) => holdsRecords(node) || (isRepartition(node) && !sorted.has(node)));
