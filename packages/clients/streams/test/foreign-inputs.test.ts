@@ -139,7 +139,7 @@ test('finds inputs whose equal keys cannot meet, and takes neither custom partit
         return check.add(name, partitioner(keyBytes, count), count, [record]);
       }),
     );
-    return problems.find((problem) => problem !== undefined);
+    return problems.findLast((problem) => problem !== undefined)?.text;
   };
 
   const registered = avro({ registry: new SchemaRegistry({ url: 'http://registry' }) });
@@ -147,8 +147,8 @@ test('finds inputs whose equal keys cannot meet, and takes neither custom partit
   const asJson = (space: string): Writer => [murmur2, (id) => `{"id":${space}${id}}`];
   const withOdd: KeyPartitioner = (key, count) => (murmur2(key, count) + Number(byNumber(key, 20) === 0)) % count;
   for (const count of [2, 3, 12]) {
-    assert.match(find(text, [murmur2], [fnv1a], count)!, /is partitioned by/);
-    assert.match(find(text, [byNumber], [rd], count)!, /b is partitioned by crc32, and a by another rule/);
+    assert.match(find(text, [murmur2], [fnv1a], count)!, / are in different partitions/);
+    assert.match(find(text, [byNumber], [rd], count)!, /may be in .* b is partitioned by crc32, and a by another rule/);
     assert.match(find(text, 'rekeyed', [rd], count)!, /app-r-repartition is partitioned by murmur2/);
     assert.match(find(registered, withId(1), withId(2), count)!, /a has keys with the schema ID 1/);
     assert.match(find(json(), asJson(''), asJson(' '), count)!, /b has keys that their serde would write differently/);

@@ -33,6 +33,14 @@ interface Input {
   recordsLeft: number;
 }
 
+export interface KeyProblem {
+  readonly text: string;
+  /**
+   * False if one input fits no known partitioner. It may have an exception for hot keys, or have got more partitions.
+   */
+  readonly isCertain: boolean;
+}
+
 const NAMES = Object.keys(PARTITIONERS) as PartitionerName[];
 /** The sample of an input ends with this many distinct keys, or with this many records. */
 const MAX_KEYS = 200;
@@ -45,6 +53,8 @@ const SCHEMA_PREFIX_SIZE = 5;
 
 export class CopartitionCheck {
   readonly #inputs = new Map<string, Input>();
+  /** The pairs of inputs that were reported. */
+  readonly #suspected = new Set<string>();
 
   constructor({ subtopologies, applicationId }: Plan) {
     for (const { source } of subtopologies.flatMap(({ nodes }) => nodes)) {
@@ -58,8 +68,16 @@ export class CopartitionCheck {
     }
   }
 
-  /** Samples fetched records. Returns the problem if they show one, and then ends the check of its inputs. */
-  add(topic: string, partition: number, partitionCount: number, records: readonly InputRecord[]): string | undefined {
+  /**
+   * Samples fetched records. Returns the problem if they show one. After a certain one, it ends the check of its
+   * inputs.
+   */
+  add(
+    topic: string,
+    partition: number,
+    partitionCount: number,
+    records: readonly InputRecord[],
+  ): KeyProblem | undefined {
     const input = this.#inputs.get(topic);
     if (input === undefined || input.recordsLeft <= 0 || partitionCount < 2) return undefined;
     const { keys, source } = input;
@@ -84,8 +102,15 @@ export class CopartitionCheck {
       const isPeer = peer !== input && source.keyPeers!.has(peer.source);
       const problem = isPeer && (comparePlaces(input, peer) ?? comparePlaces(peer, input) ?? compareForms(input, peer));
       if (!problem) continue;
-      input.recordsLeft = peer.recordsLeft = 0;
-      return `equal keys of ${[topic, peer.topic].sort().join(' and ')} are in different partitions, because ${problem}`;
+      const names = [topic, peer.topic].sort().join(' and ');
+      const isCertain = input.partitioner !== undefined && peer.partitioner !== undefined;
+      if (isCertain) input.recordsLeft = peer.recordsLeft = 0;
+      else if (this.#suspected.has(names)) continue;
+      this.#suspected.add(names);
+      return {
+        text: `equal keys of ${names} ${isCertain ? 'are' : 'may be'} in different partitions, because ${problem}`,
+        isCertain,
+      };
     }
     return undefined;
   }
@@ -98,7 +123,7 @@ function countMisfits({ keys }: Input, partitioner: PartitionerName): number {
 function comparePlaces({ topic, partitioner }: Input, other: Input): string | undefined {
   const misfits = partitioner === undefined ? 0 : countMisfits(other, partitioner);
   if (misfits < Math.max(MIN_KEYS, other.keys.size / 4)) return undefined;
-  return `${topic} is partitioned by ${partitioner}, and ${other.topic} by ${other.partitioner ?? 'another rule'}`;
+  return `${topic} is partitioned by ${partitioner}, and ${other.topic} by ${other.partitioner ?? 'another rule, or for another number of partitions'}`;
 }
 
 /** A partitioner that does not hash the bytes may bring both forms of a key together. */

@@ -257,7 +257,8 @@ export class TaskRun {
     const count = inputs.reader.context.cluster.metadata.partitionCountOf(topic);
     const problem = copartitions.add(topic, partition, count, records);
     const advice = 'make their producers agree, or repartition each input before it is joined or grouped';
-    if (problem !== undefined) telemetry.failCheck('KEYS_NOT_COPARTITIONED', problem, advice);
+    if (problem?.isCertain) telemetry.failCheck('KEYS_NOT_COPARTITIONED', problem.text, advice);
+    else if (problem !== undefined) telemetry.warn('KEYS_NOT_COPARTITIONED', `${problem.text} (${advice})`);
   }
 
   /**
