@@ -89,8 +89,11 @@ const pages: ConsoleCase = {
       'first page, with its verdict on the partitions': ['', ' partitions'],
       'first page, with all checks': ['', ' partitions', 'Slowest groups', 'None open', '1 disk', '!Checking'],
       topics: ['/topics', 'name-0'],
+      'topics by size': ['/topics?sort=-size', 'name-'],
+      'topics by records': ['/topics?sort=-records', 'name-'],
       'one topic with its records': ['/topics/name-7', 'a record'],
       groups: ['/groups', 'name-0'],
+      'groups by lag': ['/groups?sort=-lag', 'name-'],
       'one group': ['/groups/name-7', 'Offsets'],
       brokers: ['/brokers', 'Leader'],
     };

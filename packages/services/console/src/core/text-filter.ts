@@ -15,24 +15,26 @@ export class TextFilter {
   readonly #text: string;
   /** The text without spaces, if it could be a part of a field's hexadecimal digits. */
   readonly #digits: string | undefined;
-  /** A stored field without escapes can only match if it contains one of these. */
-  readonly #clues: readonly Buffer[];
+  /** A stored field without escapes can only match if it has all `#words`, or one of the `#byteRuns` of the digits. */
+  readonly #words: readonly Buffer[];
+  readonly #byteRuns: readonly Buffer[];
 
   constructor(text: string) {
     const digits = /^[\da-f ]+$/.test(text) ? text.replaceAll(' ', '') || undefined : undefined;
-    const word = text.split(LAYOUT).reduce((a, b) => (b.length > a.length ? b : a));
-    // The digits may begin in the middle of a byte.
-    const bytes = digits === undefined ? [] : [digits, digits.slice(1)].map((one) => Buffer.from(one, 'hex'));
+    const words = text.split(LAYOUT).sort((a, b) => b.length - a.length);
     this.#text = text;
     this.#digits = digits;
-    this.#clues = [Buffer.from(word), ...bytes];
+    this.#words = words.filter(Boolean).map((word) => Buffer.from(word));
+    // The digits may begin in the middle of a byte.
+    this.#byteRuns = digits === undefined ? [] : [digits, digits.slice(1)].map((one) => Buffer.from(one, 'hex'));
   }
 
   /** Returns false only if `guessField(bytes)` cannot match. This is much faster than decoding. */
   mayMatch(bytes: Buffer | null): boolean {
     if (bytes === null) return false;
     if (bytes.length === 4 || bytes.length === 8) return true;
-    for (const clue of this.#clues) if (bytes.includes(clue)) return true;
+    if (this.#words.every((word) => bytes.includes(word)) || this.#byteRuns.some((run) => bytes.includes(run)))
+      return true;
     return bytes.includes(BACKSLASH) && (bytes.includes('\\u') || bytes.includes('\\/'));
   }
 
