@@ -221,8 +221,15 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
   },
 
   async 'every column of every list sorts'(user, { open }) {
+    await open('security');
+    await user.change('Create ACL', { Principal: 'User:bob', Name: 'orders' });
+    await user.follow('Users');
+    await user.change('Create user', { Name: 'eve', Password: 'secret' });
+    await user.follow('Quotas');
+    await user.change('Create quota', { User: 'eve', Produce: '1024' });
+
     const paths =
-      'topics topics/orders topics/orders/partitions topics/orders/groups groups groups/billing schemas connectors connectors/hook brokers brokers/1';
+      'topics topics/orders topics/orders/partitions topics/orders/groups groups groups/billing schemas connectors connectors/hook brokers brokers/1 security security/users security/quotas';
     for (const path of paths.split(' ')) {
       await open(path);
       await user.page.locator('th button').first().waitFor();
