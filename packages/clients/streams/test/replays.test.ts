@@ -298,6 +298,17 @@ test('processes each record of a sorted topic once, even if the next topology do
   assert.deepEqual(countOutOfOrder(false, committed).results, ['at 30']);
 });
 
+test('lets a record from the future wait for no table, and hold back no record of its partition', () => {
+  const { host } = countOutOfOrder(true);
+  host.add('a', ['k', 'x', 5], ['k', 'x', 86_400_000], ['k', 'x', 15], ['k', 'x', 25]);
+  host.run();
+  assert.equal(host.commit().find(({ topic }) => topic === 'a')!.offset, 3);
+  assert.deepEqual(
+    host.events.map(({ type }) => type),
+    ['future-timestamp'],
+  );
+});
+
 test('takes nothing from a sort buffer until it has read all that the last owner had read', () => {
   const committed = countOutOfOrder(true, [], [30, 10, 25]).offsetOf();
   assert.deepEqual(countOutOfOrder(true, committed, [30], 40).results, []);

@@ -2,6 +2,7 @@ import { OWN_OFFSET, readCommitMetadata, WATERMARK, writeCommitMetadata } from '
 import type { TimedRepartition } from '../topology/lineage.ts';
 import type { Progress } from './event-time.ts';
 import { IdleRule } from './idle-rule.ts';
+import { MAX_STEP_MS } from './partition-time.ts';
 import { isFarAhead, type RecordQueue } from './record-queue.ts';
 import type { Barrier, Receiver, StageInput } from './stage-buffer.ts';
 import type { TaskContext } from './task-context.ts';
@@ -179,6 +180,8 @@ export class TaskInputs implements StageInput {
     let oldest: RecordQueue | undefined;
     let oldestMs = NEVER;
     let hasEmpty = false;
+    let outlier: RecordQueue | undefined;
+    const futureMs = context.settings.isSequential ? NEVER : context.nowMs + MAX_STEP_MS;
 
     for (const queue of queues) {
       const isEmpty = queue.length === 0;
@@ -186,12 +189,18 @@ export class TaskInputs implements StageInput {
       if (isEmpty) continue;
       const headMs = queue.sorted === undefined ? queue.peek()?.timestamp : queue.sorted.firstMs;
       if (headMs === undefined) return context.loads > 0 ? 0 : 1;
+      if (headMs > futureMs && headMs > queue.time.confirmedMs + MAX_STEP_MS) outlier = queue;
       if (headMs >= oldestMs) continue;
       oldest = queue;
       oldestMs = headMs;
     }
 
     if (oldest === undefined) return 0;
+    // A record from the future would block its partition until then. It takes the turn of its predecessor instead,
+    // unless all inputs are in the future.
+    if (outlier !== undefined && (oldestMs <= futureMs || oldest === outlier))
+      [oldest, oldestMs] = [outlier, outlier.time.confirmedMs];
+
     for (const table of oldest.awaited) {
       // An older update from a slow upstream task may lie behind the table's next record, or may not be written yet.
       const { sorted, upstream, fetched } = table;
