@@ -83,7 +83,8 @@ test('a dead broker is one critical problem, with rejected writes first among it
     { name: 'payments', assignment: [[1, 3]], configs },
     { name: 'single', assignment: [[3]] },
   ]);
-  await using server = await startConsole(cluster.bootstrapServers);
+  // A sample that begins before the broker is fenced waits for it until this timeout, which is the console's default.
+  await using server = await startConsole(cluster.bootstrapServers, { 'client.default.api.timeout.ms': '10000' });
   const visitor = new Visitor(server);
   await untilOverview(visitor, /^The cluster is healthy$/);
 
@@ -98,11 +99,24 @@ test('a dead broker is one critical problem, with rejected writes first among it
     '  unknown: .* transaction state of topic single: single-0 has no leader',
   ];
   await untilOverview(visitor, new RegExp(`^${lines.join('\n')}$`));
-  assert.equal((await visitor.get<Page<TopicRow>>('topics?search=pay')).rows[0]!.underMinIsrCount, 1);
-  assert.equal((await visitor.get<Activity>('activity')).throughput.unknownCount, 1);
+  await visitor.until<Page<TopicRow>>('topics?search=pay', ({ rows }) => assert.equal(rows[0]!.underMinIsrCount, 1));
+  await visitor.until<Activity>('activity', ({ throughput }) => assert.equal(throughput.unknownCount, 1));
 
   await cluster.start(3);
   await untilOverview(visitor, /^The cluster is healthy$/);
+});
+
+test('an offset that a leader does not report has that broker as its cause', async () => {
+  await using broker = await startBroker({ topics: ['orders'] });
+  await using admin = (await broker.client()).admin();
+  await admin.alterGroupOffsets('billing', { topic: 'orders', partition: 0, offset: 0 });
+  const { leader } = (await admin.describeTopics('orders')).partitions[0]!;
+  broker.faults.fail('ListOffsets', 'UNKNOWN_SERVER_ERROR', Number.POSITIVE_INFINITY);
+  await using server = await startConsole(broker.bootstrapServers);
+  for (const check of ['transactions', 'groups'])
+    await new Visitor(server).until<CheckResult>(`health/${check}`, ({ problems }) =>
+      assert.deepEqual(new Set(problems.map(({ causes }) => String(causes))), new Set([`broker:${leader}`])),
+    );
 });
 
 test('without READ permission, a lag has its age, and a group that does not move is stuck at its record', async () => {
@@ -128,7 +142,7 @@ test('without READ permission, a lag has its age, and a group that does not move
 
   await consumer.commit([{ topic: 'orders', partition: 0, offset: 100 }]);
   await untilOverview(visitor, /^The cluster is healthy$/);
-  assert.ok((await visitor.get<GroupDetails>('groups/billing')).recordsPerSecond! > 0);
+  await visitor.until<GroupDetails>('groups/billing', ({ recordsPerSecond }) => assert.ok(recordsPerSecond! > 0));
 });
 
 test('a partition in which its consumer has never committed counts from its start', async () => {

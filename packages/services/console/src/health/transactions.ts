@@ -7,9 +7,9 @@ import { buildCheckResult, type Finding, unknownFinding } from '../core/health/f
 import { type OldTransaction, transactionFindings } from '../core/health/transaction-rules.ts';
 import { counted } from '../core/health/wording.ts';
 import { type Reading, Unknown } from '../core/reading.ts';
-import { type ClusterView, onlinePartitions } from '../host/cluster-view.ts';
+import type { ClusterView } from '../host/cluster-view.ts';
 import { read, readEach } from '../host/console-error.ts';
-import { readOffsets } from '../host/readings.ts';
+import { readEnds, readOffsets } from '../host/readings.ts';
 import { allLogs } from '../host/survey.ts';
 
 /** A partition whose last stable offset, `startOffset`, is below its end. */
@@ -35,7 +35,7 @@ export async function checkTransactions(view: ClusterView): Promise<CheckResult>
     const { topicId, appended } = topics[index]!;
     return appended === undefined || topicId === ZERO_UUID || settled.get(topicId) !== appended;
   });
-  const stable = await readOffsets(view, onlinePartitions(described), 'latest', 'read_committed');
+  const stable = await readEnds(view, described, 'read_committed');
 
   const [unknown, blocked] = [new Map(all.undescribed), [] as Blocked[]];
   for (const { name: topic, partitions } of described)

@@ -2,7 +2,7 @@
 import type { OffsetSpec, TopicDescription, TopicPartition } from '@skarab/client';
 import { nameOf } from '@skarab/client/internal';
 import { brokerCause } from '../core/health/findings.ts';
-import { isOffline, missingBrokers } from '../core/health/partition-rules.ts';
+import { missingBrokers } from '../core/health/partition-rules.ts';
 import { type Readings, Unknown } from '../core/reading.ts';
 import { type ClusterView, onlinePartitions } from './cluster-view.ts';
 import { readEach } from './console-error.ts';
@@ -24,14 +24,23 @@ export async function readOffsets(
   };
 }
 
-/** Reads the end offsets of topics. That of a partition without a leader is unknown because of its brokers. */
-export async function readEnds(view: ClusterView, topics: readonly TopicDescription[]): Promise<Readings<number>> {
-  const ends = await readOffsets(view, onlinePartitions(topics), 'latest');
-  const offline = new Map<string, Unknown>();
+/** Reads the end offsets of topics. If one is unknown, its cause is the leader, or all replicas if there is none. */
+export async function readEnds(
+  view: ClusterView,
+  topics: readonly TopicDescription[],
+  isolationLevel?: 'read_committed',
+): Promise<Readings<number>> {
+  const ends = await readOffsets(view, onlinePartitions(topics), 'latest', isolationLevel);
+  const failed = new Map<string, Unknown>();
   for (const { name: topic, partitions } of topics)
-    for (const one of partitions.filter(isOffline)) {
+    for (const one of partitions) {
       const name = nameOf({ topic, partition: one.partition });
-      offline.set(name, new Unknown(`${name} has no leader`, '', missingBrokers([one]).map(brokerCause)));
+      const end = ends(name);
+      if (one.leader === null)
+        failed.set(name, new Unknown(`${name} has no leader`, '', missingBrokers([one]).map(brokerCause)));
+      // A broker that has died stays the leader until it is fenced.
+      else if (end instanceof Unknown && !end.isForbidden)
+        failed.set(name, new Unknown(end.reason, end.code, [brokerCause(one.leader)]));
     }
-  return (name) => offline.get(name) ?? ends(name);
+  return (name) => failed.get(name) ?? ends(name);
 }
