@@ -22,3 +22,10 @@ test('a mask finds flattened fields, and fields within strings', () => {
   assert.ok(mentionsMasked('Struct{id=1,email=a@b}', isMasked));
   assert.ok(!mentionsMasked('Struct{id=1}', isMasked));
 });
+
+test('a mask hides a name however its words are joined', () => {
+  for (const name of ['customerEmail', 'CustomerEMail', 'SMTPEmail', 'x-email', 'Work Email', 'emailAddress', 'email2'])
+    assert.ok(testOf('customers:email')(name), name);
+  for (const name of ['card-number', 'creditCardNumber']) assert.ok(testOf('customers:card_number')(name), name);
+  assert.ok(!testOf('customers:id')('isValid'));
+});

@@ -20,6 +20,9 @@ const MAX_NAME_LENGTH = 500;
 /** Matches a field name inside a string, as in `{"email":…}` or `Struct{email=…}`. */
 const NAME_IN_TEXT = /(?<![\p{L}\p{N}_.-])([\p{L}\p{N}_.-]+)\\*["']?\s*[:=]/gu;
 
+/** The places between the words of a name such as `customerEmail`, `HTTPEmail`, `x-email` or `email2`. */
+const WORD_BREAK = /(?<=[\p{Ll}\p{N}])(?=\p{Lu})|(?<=\p{Lu})(?=\p{Lu}\p{Ll})|(?<=\p{L})(?=\p{N})|[\s-]/gu;
+
 const escaped = (text: string): string => text.replace(/[.$]/g, '\\$&');
 
 export class Masks {
@@ -68,13 +71,14 @@ const patternOf = (leaf: string): string =>
  * sometimes more:
  *
  * - The rule `card.number` masks every field named `number`.
- * - The rule `email` also masks `customer.email` and `customer_email`, which the Flatten SMT produces.
+ * - The rule `email` also masks `customer.email` and `customer_email`, which the Flatten SMT produces, and other
+ *   spellings of these words, such as `customerEmail` and `customer-email`.
  */
 export function maskTest(names: MaskedNames): (name: string) => boolean {
   if (names.size === 0) return () => false;
   const leaves = [...names].map((name) => patternOf(name.slice(name.lastIndexOf('.') + 1)));
   const pattern = new RegExp(`(^|[._])(${leaves.join('|')})($|[._])`, 'is');
-  return (name) => name.length > MAX_NAME_LENGTH || pattern.test(name);
+  return (name) => name.length > MAX_NAME_LENGTH || pattern.test(name) || pattern.test(name.replace(WORD_BREAK, '_'));
 }
 
 /** Whether a string that is not valid JSON contains a masked field's name followed by `:` or `=`. */
