@@ -121,6 +121,47 @@ test('a deletion removes what its preview has shown, and nothing newer or of a n
   assert.match(await visitor.outcome('DELETE', 'topics/old/records', deletion), /^409.*created again/);
 });
 
+test('no change hits a topic that was created again since the page has shown it', async () => {
+  await admin.createTopics([{ name: 'reborn', partitions: 1 }, { name: 'target' }]);
+  const { topicId } = await admin.describeTopics('reborn');
+  await admin.deleteTopics('reborn');
+  await admin.createTopics({ name: 'reborn', partitions: 1 });
+  await producer.send({ topic: 'reborn', value: 'new' });
+
+  const empty = { format: 'null', text: '' };
+  for (const [method, path, body] of [
+    ['DELETE', ''],
+    ['PATCH', '', { configs: { 'retention.ms': '1' } }],
+    ['PATCH', '', { partitions: 2 }],
+    ['POST', '/records', { key: empty, value: empty, headers: [] }],
+    ['POST', '/records/0/0/resend', { to: 'target' }],
+    ['POST', '/redrive', { to: 'target' }],
+  ] as const)
+    assert.match(await visitor.outcome(method, `topics/reborn${path}?topicId=${topicId}`, body), /created again/, path);
+  assert.deepEqual((await visitor.search('target')).records, []);
+  await visitor.call('DELETE', `topics/reborn?topicId=${(await admin.describeTopics('reborn')).topicId}`);
+});
+
+test('a reset is rejected if the group has moved, or its topic was created again, since the preview', async () => {
+  await admin.createTopics(['moved', 'fresh'].map((name) => ({ name, partitions: 1 })));
+  const commit = (topic: string, offset: number) => admin.alterGroupOffsets('mover', { topic, partition: 0, offset });
+  const preview = (topic: string) => visitor.get(`groups/mover/reset-preview?to=latest&topic=${topic}`);
+  const reset = (rows: unknown) => visitor.outcome('PUT', 'groups/mover/offsets', rows);
+  await commit('moved', 1);
+  await visitor.until('groups/mover', () => {});
+  const [moved, fresh] = [await preview('moved'), await preview('fresh')];
+
+  await commit('moved', 2);
+  assert.match(await reset(moved), /^409.*moved-0 has changed/);
+  await admin.deleteTopics('fresh');
+  await admin.createTopics({ name: 'fresh', partitions: 1 });
+  assert.match(await reset(fresh), /^409.*created again/);
+  const uncommitted = await preview('fresh');
+  await commit('fresh', 3);
+  assert.match(await reset(uncommitted), /^409.*fresh-0 has changed/);
+  assert.deepEqual((await admin.listGroupOffsets('mover')).offsets.map(({ offset }) => offset).sort(), [2, 3]);
+});
+
 test('the offsets of one topic are deleted, and the audit log keeps them', async () => {
   await admin.createTopics(['left', 'right'].map((name) => ({ name, partitions: 1 })));
   await admin.alterGroupOffsets(

@@ -91,9 +91,10 @@ test('a group is behind in records and in time, a marker is no lag, and a reset 
   assert.deepEqual(await targets('to=offset&at=99&partition=0'), [11]);
   assert.deepEqual(await targets('to=shift&at=-3'), [1]);
   const rows = await preview(`to=time&at=${hourAgoMs + 8}`);
+  const { topicId } = await admin.describeTopics('orders');
   assert.deepEqual(rows, [
-    { topic: 'orders', partition: 0, from: 4, to: 8 },
-    { topic: 'orders', partition: 1, to: 0 },
+    { topic: 'orders', topicId, partition: 0, from: 4, to: 8 },
+    { topic: 'orders', topicId, partition: 1, to: 0 },
   ]);
   await visitor.call('PUT', 'groups/slow/offsets', { rows });
   assert.deepEqual((await admin.listGroupOffsets('slow')).offsets.map(({ offset }) => offset).sort(), [0, 8]);

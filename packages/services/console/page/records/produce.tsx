@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import type { Example, NewField, NewRecord, Produced } from '../../src/api/records.ts';
 import type { TopicDetails } from '../../src/api/topics.ts';
 import { ActionButton } from '../shared/action-button.tsx';
-import { request, urlOf } from '../shared/api.ts';
+import { changeUrlOf, request, urlOf } from '../shared/api.ts';
 import { Field, numberOf, parsePairs, type Values } from '../shared/fields.tsx';
 import { indented } from '../shared/json.tsx';
 import { ONCE, useLoaded } from '../shared/loaded.ts';
@@ -78,7 +78,7 @@ function Contents({ topic }: { readonly topic: string }) {
   );
 }
 
-export function Produce({ topic: { name, isInternal, operations } }: { readonly topic: TopicDetails }) {
+export function Produce({ topic: { name, topicId, isInternal, operations } }: { readonly topic: TopicDetails }) {
   const run = async (values: Values): Promise<string> => {
     const record: NewRecord = {
       key: values['keyFormat'] !== 'base64' && !values['key'] ? { format: 'null', text: '' } : fieldOf(values, 'key'),
@@ -86,7 +86,7 @@ export function Produce({ topic: { name, isInternal, operations } }: { readonly 
       headers: parsePairs(values['headers']).map(([name, value]) => ({ name, value })),
       partition: numberOf(values['partition']),
     };
-    return sentText(await request<Produced>('POST', urlOf(['topics', name, 'records']), record));
+    return sentText(await request<Produced>('POST', changeUrlOf({ name, topicId }, 'records'), record));
   };
 
   return (

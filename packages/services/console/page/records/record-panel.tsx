@@ -2,7 +2,7 @@ import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { Produced, ShownRecord } from '../../src/api/records.ts';
 import type { TopicDetails } from '../../src/api/topics.ts';
 import { ActionButton } from '../shared/action-button.tsx';
-import { request, urlOf } from '../shared/api.ts';
+import { changeUrlOf, request, urlOf } from '../shared/api.ts';
 import { Field, type Values } from '../shared/fields.tsx';
 import { time } from '../shared/format.ts';
 import { Icon } from '../shared/icon.tsx';
@@ -33,7 +33,7 @@ export function RecordPanel({ topic, place }: { readonly topic: TopicDetails; re
   // Memoize the content, because a live view renders five times a second and a record can be large.
   const content = useMemo(() => record && <Content record={record} />, [record, text]);
   const resend = async ({ to }: Values) =>
-    sentText(await request<Produced>('POST', urlOf([...path, 'resend']), { to }));
+    sentText(await request<Produced>('POST', changeUrlOf(topic, 'records', partition, offset, 'resend'), { to }));
   const onKeyDown = ({ key, target }: KeyboardEvent) =>
     key === 'Escape' && !(target as Element).closest('dialog') && navigate(closed());
 

@@ -56,10 +56,13 @@ function ReadableRecords({ topic }: { readonly topic: TopicDetails }) {
       <SearchForm hasMasks={topic.maskedFields.length > 0} onRepeat={restart} />
       {exportFailure && <Alert failure={exportFailure} />}
       {failure && <Alert failure={failure} retry={restart} />}
+      <DeletedStart topic={topic} />
       <div class="toolbar">
         <Progress search={search} isLive={isLive} />
         <div class="actions">
-          {canRedrive && <Redrive topic={topic.name} records={places.size > 0 ? [...places] : undefined} />}
+          {canRedrive && (
+            <Redrive topic={topic.name} topicId={topic.topicId} records={places.size > 0 ? [...places] : undefined} />
+          )}
           {!isLive && <Export topic={topic.name} onFailure={setExportFailure} />}
           {cursor && (
             <a class="button" href={linkWith({ cursor: undefined })}>
@@ -87,6 +90,18 @@ function ReadableRecords({ topic }: { readonly topic: TopicDetails }) {
       </div>
     </>
   );
+}
+
+/** Without this note, the oldest record would be taken for the one at the requested offset. */
+function DeletedStart({ topic: { partitions } }: { readonly topic: TopicDetails }) {
+  const { from, at, partition } = currentRoute().query;
+  const chosen = partitions.filter((one) => !partition || one.partition === Number(partition));
+  const first = from === 'offset' && at && chosen.find(({ startOffset = 0 }) => startOffset > Number(at));
+  return first ? (
+    <p class="warning-text">
+      Offset {at} has been deleted. Partition {first.partition} now starts at offset {first.startOffset}.
+    </p>
+  ) : null;
 }
 
 function Progress({

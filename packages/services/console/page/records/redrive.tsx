@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { LetterGroup, RedriveProgress, RedriveRequest } from '../../src/api/redrive.ts';
 import { ActionButton } from '../shared/action-button.tsx';
-import { RequestError, streamEvents, toRequestError, urlOf } from '../shared/api.ts';
+import { changeUrlOf, RequestError, streamEvents, toRequestError, urlOf } from '../shared/api.ts';
 import { Field, type Values } from '../shared/fields.tsx';
 import { count, counted } from '../shared/format.ts';
 import { Alert } from '../shared/states.tsx';
@@ -20,7 +20,7 @@ const reasonText = ({ reason }: LetterGroup): string =>
   reason === null ? 'Other reasons' : reason || 'No reason given';
 
 /** The dialog that redrives a dead letter queue (DLQ): it sends the records back to their source topics. */
-export function Redrive({ topic, records }: Props) {
+export function Redrive({ topic, topicId, records }: Props & { readonly topicId: string }) {
   const [progress, setProgress] = useState<RedriveProgress>();
   // After a run that has left records behind, the dialog stays open with a new preview.
   const [round, setRound] = useState(0);
@@ -31,7 +31,7 @@ export function Redrive({ topic, records }: Props) {
     const sentText = (): string => `Sent ${counted(last?.sent ?? 0, 'record')} back.`;
     signal.addEventListener('abort', () => setProgress(undefined));
     try {
-      const url = urlOf(['topics', topic, 'redrive']);
+      const url = changeUrlOf({ name: topic, topicId }, 'redrive');
       for await (last of streamEvents<RedriveProgress>('POST', url, JSON.parse(values['request']), signal))
         setProgress(last);
     } catch (error) {

@@ -1,5 +1,7 @@
 /** The browser's HTTP client for the console's API. */
+
 import type { Failure } from '../../src/api/common.ts';
+import type { TopicDetails } from '../../src/api/topics.ts';
 import { currentRoute, type Query, queryText } from './route.ts';
 
 export class RequestError extends Error implements Failure {
@@ -25,6 +27,10 @@ export const events = new EventTarget();
 /** Returns the API URL for a path below the currently selected cluster. */
 export const urlOf = (path: readonly (string | number)[], query: Query = {}): string =>
   `api/clusters/${[currentRoute().cluster, ...path].map(encodeURIComponent).join('/')}${queryText(query)}`;
+
+/** Returns the URL for a change of a topic. The server rejects the change if the topic has been created again. */
+export const changeUrlOf = ({ name, topicId }: Pick<TopicDetails, 'name' | 'topicId'>, ...path: string[]): string =>
+  urlOf(['topics', name, ...path], { topicId });
 
 /**
  * Converts any error to a `RequestError`. A TypeError means a lost connection, because that is how `fetch` and its

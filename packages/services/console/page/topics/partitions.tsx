@@ -1,6 +1,6 @@
 import type { PartitionRow, TopicDetails } from '../../src/api/topics.ts';
 import { ActionButton } from '../shared/action-button.tsx';
-import { request, urlOf } from '../shared/api.ts';
+import { changeUrlOf, request } from '../shared/api.ts';
 import { changedSettings } from '../shared/difference.tsx';
 import { Field, type Values } from '../shared/fields.tsx';
 import { plain, size } from '../shared/format.ts';
@@ -19,10 +19,10 @@ const replicasOf = ({ replicas, inSyncReplicas }: PartitionRow) =>
     ),
   );
 
-export function Partitions({ topic: { name, partitions, operations } }: { readonly topic: TopicDetails }) {
+export function Partitions({ topic: { name, topicId, partitions, operations } }: { readonly topic: TopicDetails }) {
   const largest = partitions.reduce((max, row) => Math.max(max, row.size ?? 0), 0);
   const add = async ({ total }: Values): Promise<string> => {
-    await request('PATCH', urlOf(['topics', name]), { partitions: Number(total) });
+    await request('PATCH', changeUrlOf({ name, topicId }), { partitions: Number(total) });
     return `The topic ${name} now has ${total} partitions.`;
   };
 

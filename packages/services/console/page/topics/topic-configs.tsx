@@ -1,7 +1,7 @@
 import type { Config } from '../../src/api/common.ts';
 import type { TopicChange, TopicDetails } from '../../src/api/topics.ts';
 import { ActionButton } from '../shared/action-button.tsx';
-import { request, urlOf } from '../shared/api.ts';
+import { changeUrlOf, request } from '../shared/api.ts';
 import { Configs, meaningOf } from '../shared/configs.tsx';
 import { changedSettings } from '../shared/difference.tsx';
 import { Field } from '../shared/fields.tsx';
@@ -39,7 +39,7 @@ export function TopicConfigs({ topic }: { readonly topic: TopicDetails }) {
 
   const isAllowed = topic.operations.includes('ALTER_CONFIGS');
   const set = async (name: string, value: string | null): Promise<string> => {
-    await request('PATCH', urlOf(['topics', topic.name]), { configs: { [name]: value } } satisfies TopicChange);
+    await request('PATCH', changeUrlOf(topic), { configs: { [name]: value } } satisfies TopicChange);
     return `${name} is now ${value ?? 'the default'}.`;
   };
 

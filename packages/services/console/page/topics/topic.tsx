@@ -1,9 +1,10 @@
+import { Fragment } from 'preact';
 import type { TopicDetails } from '../../src/api/topics.ts';
 import { GroupTable } from '../groups/group-list.tsx';
 import { Produce } from '../records/produce.tsx';
 import { Records } from '../records/records.tsx';
 import { ActionButton } from '../shared/action-button.tsx';
-import { request, urlOf } from '../shared/api.ts';
+import { changeUrlOf, request, urlOf } from '../shared/api.ts';
 import { Chart } from '../shared/chart.tsx';
 import { Field, type Values } from '../shared/fields.tsx';
 import { count, counted, duration, estimate, size } from '../shared/format.ts';
@@ -29,13 +30,13 @@ function retentionOf({ configs, cleanupPolicy }: TopicDetails): string | undefin
 const LEDGER_WARNING = ' The console then forgets which dead letters it has sent back, and would send them again.';
 
 function DeleteTopic({
-  topic: { name, isInternal, operations, partitionCount, owner },
+  topic: { name, topicId, isInternal, operations, partitionCount, owner },
 }: {
   readonly topic: TopicDetails;
 }) {
   const run = async ({ repeated }: Values): Promise<string> => {
     if (repeated !== name) throw new Error(`Type ${name} to delete this topic.`);
-    await request('DELETE', urlOf(['topics', name]));
+    await request('DELETE', changeUrlOf({ name, topicId }));
     navigate(linkTo(['topics']));
     return `The topic ${name} was deleted.`;
   };
@@ -59,15 +60,16 @@ export function Topic({ name }: { readonly name: string }) {
   const loaded = useLoaded<TopicDetails>(urlOf(['topics', name]));
   const links = useLinkFacts('topic', name);
 
+  // If the topic is created again, the keys close the dialogs and drop the records of the former one.
   return (
     <>
       <Heading parent="Topics" title={name}>
         {loaded.data && (
-          <>
+          <Fragment key={loaded.data.topicId}>
             <DeleteTopic topic={loaded.data} />
             <DeleteRecords topic={loaded.data} />
             <Produce topic={loaded.data} />
-          </>
+          </Fragment>
         )}
       </Heading>
       <WhenLoaded loaded={loaded}>
@@ -88,6 +90,7 @@ export function Topic({ name }: { readonly name: string }) {
               }}
             />
             <Tabs
+              key={topic.topicId}
               base={['topics', name]}
               tabs={{
                 Records: <Records topic={topic} />,

@@ -95,7 +95,7 @@ export interface GroupOffset extends TimeLag {
 
 /**
  * The query of `GET C/groups/GROUP/reset-preview`, which returns `{ rows: ResetRow[] }`. `PUT C/groups/GROUP/offsets`
- * takes the same `{ rows }`.
+ * takes the same `{ rows }`, and fails with 409 if a `topicId` or a `from` is no longer true.
  */
 export interface ResetQuery {
   /** Where to move the offsets. `time`, `offset` and `shift` take their value from `at`. */
@@ -108,6 +108,7 @@ export interface ResetQuery {
 
 export interface ResetRow {
   readonly topic: string;
+  readonly topicId?: string | undefined;
   readonly partition: number;
   readonly from?: number | undefined;
   readonly to: number;

@@ -44,7 +44,10 @@ export interface NewTopic {
   readonly configs?: Readonly<Record<string, string>> | undefined;
 }
 
-/** The response of `GET C/topics/TOPIC`. `PATCH` on that path takes a `TopicChange`, and `DELETE` deletes the topic. */
+/**
+ * The response of `GET C/topics/TOPIC`. `PATCH` on that path takes a `TopicChange`, and `DELETE` deletes the topic.
+ * Every change at or below that path takes `topicId` in its query, and fails with 409 if the topic has another ID.
+ */
 export interface TopicDetails extends TopicRow {
   readonly topicId: string;
   readonly partitions: readonly PartitionRow[];

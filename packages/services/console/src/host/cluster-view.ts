@@ -135,6 +135,21 @@ export class ClusterView {
     });
   }
 
+  /**
+   * Checks that a name still belongs to the topic that the user has seen.
+   *
+   * @throws ConsoleError 404, 409.
+   * @throws KafkaError
+   */
+  async requireSameTopic(name: string, topicId: string): Promise<void> {
+    if ((await this.topic(name)).topicId !== topicId)
+      throw new ConsoleError(
+        409,
+        `The topic ${name} was deleted and created again since the page has shown it.`,
+        'Load the page again, and look at the new topic.',
+      );
+  }
+
   describe(topics: Iterable<string>): Promise<readonly TopicDescription[]> {
     return partialResults(this.admin.describeTopics([...new Set(topics)]));
   }

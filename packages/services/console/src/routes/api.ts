@@ -35,7 +35,11 @@ export interface RequestContext {
   readonly view: ClusterView;
   /** Returns a path parameter. */
   param(name: string): string;
-  /** Makes a change, with audit log entries before and after it. `details` must contain no secrets. */
+  /**
+   * Makes a change, with audit log entries before and after it. `details` must contain no secrets.
+   *
+   * @throws ConsoleError 409 if the query has a `topicId` that is not the ID of the path's topic.
+   */
   change<Result>(details: unknown, make: () => Promise<Result>): Promise<Result>;
   /** Adds an audit log entry for an action that changes nothing. `details` must contain no secrets. */
   note(details?: unknown): Promise<void>;
@@ -131,7 +135,10 @@ export class Api {
       );
     }
 
-    checkParameters(route.query ?? {}, request.query);
+    // Every change of a topic takes the ID of the topic that the user has seen.
+    const topic = isChange(request.method) ? target['topic'] : undefined;
+    checkParameters({ ...route.query, ...(topic !== undefined && { topicId: true }) }, request.query);
+    const topicId = request.query.get('topicId');
     const view = cluster.viewOf(caller);
 
     return {
@@ -141,7 +148,12 @@ export class Api {
       param: (name) => request.params[name]!,
       note: (details) => audit.note({ ...who, action: route.summary!, target, details }),
       change: (details, make) =>
-        audit.around({ ...who, action: route.summary!, target, details }, make).finally(() => view.clearCache()),
+        audit
+          .around({ ...who, action: route.summary!, target, details }, async () => {
+            if (topic !== undefined && topicId !== null) await view.requireSameTopic(topic, topicId);
+            return make();
+          })
+          .finally(() => view.clearCache()),
     };
   }
 }

@@ -42,18 +42,9 @@ export function deletionRoutes({ route }: Api): Route[] {
       async ({ view, param, change }, { body }) => {
         const { topicId, rows } = await body();
         await change(rows, async () => {
-          const {
-            name: topic,
-            topicId: currentId,
-            isInternal,
-          } = await describeAuthorized('DELETE', view, param('topic'));
+          const { name: topic, isInternal } = await describeAuthorized('DELETE', view, param('topic'));
           if (isInternal) throw new ConsoleError(400, `Kafka needs the records of ${topic}.`);
-          if (currentId !== topicId)
-            throw new ConsoleError(
-              409,
-              `The topic ${topic} was created again since the preview.`,
-              'Open the dialog again.',
-            );
+          await view.requireSameTopic(topic, topicId);
           await view.admin.deleteRecords(rows.map((row) => ({ topic, ...row })));
         });
       },

@@ -15,7 +15,7 @@ import { GROUP_ORDERS } from '../core/list-orders.ts';
 import { ifKnown, Unknown } from '../core/reading.ts';
 import type { ClusterView } from '../host/cluster-view.ts';
 import { ConsoleError } from '../host/console-error.ts';
-import { kindOf, readCommits, readDescriptions } from '../host/groups.ts';
+import { type Commit, kindOf, readCommits, readDescriptions } from '../host/groups.ts';
 import { type GroupFacts, readGroups, readLogs, topicsOf, trackGroups } from '../host/lag.ts';
 import { allGroups, survey } from '../host/survey.ts';
 import { type Api, type RequestContext, typed } from './api.ts';
@@ -27,7 +27,11 @@ const RESET = {
   topic: v.optional(v.string()),
   partition: v.optional(orDigits(COUNT)),
 };
-const ROWS = object({ rows: v.array(object({ topic: v.string(), partition: COUNT, from: maybe(COUNT), to: COUNT })) });
+const ROWS = object({
+  rows: v.array(
+    object({ topic: v.string(), topicId: maybe(v.string()), partition: COUNT, from: maybe(COUNT), to: COUNT }),
+  ),
+});
 
 /** Measures the groups now. Only the rates and the duration of a stall come from the history. */
 async function measure(view: ClusterView, groups: readonly GroupListing[]) {
@@ -108,6 +112,35 @@ async function findGroup({ view, param }: RequestContext): Promise<GroupListing>
   return found;
 }
 
+/** @throws ConsoleError 403, 503. */
+async function commitsOf(view: ClusterView, group: GroupListing): Promise<readonly Commit[]> {
+  const commits = (await readCommits(view, [group]))(group);
+  if (commits instanceof Unknown) throw new ConsoleError(commits.isForbidden ? 403 : 503, commits.reason);
+  return commits;
+}
+
+/**
+ * Checks that a reset still has the effect that its preview has shown. A row with neither `topicId` nor `from` does not
+ * come from a preview.
+ *
+ * @throws ConsoleError 409.
+ */
+async function requirePreviewed(view: ClusterView, group: GroupListing, rows: readonly ResetRow[]): Promise<void> {
+  const previewed = rows.filter(({ topicId, from }) => topicId !== undefined || from !== undefined);
+  const topics = new Map((await view.describe(previewed.map(({ topic }) => topic))).map((one) => [one.name, one]));
+  for (const { topic, topicId } of previewed)
+    if (topicId !== undefined && topics.get(topic)?.topicId !== topicId) await view.requireSameTopic(topic, topicId);
+
+  const current = new Map((await commitsOf(view, group)).map((commit) => [nameOf(commit), commit.offset]));
+  const moved = previewed.find((row) => current.get(nameOf(row)) !== row.from);
+  if (moved !== undefined)
+    throw new ConsoleError(
+      409,
+      `The group's offset in ${nameOf(moved)} has changed since the preview, so nothing was reset.`,
+      'Open the dialog again.',
+    );
+}
+
 async function preview(
   context: RequestContext,
   { to, at, topic, partition }: QueryOf<typeof RESET>,
@@ -116,9 +149,7 @@ async function preview(
   if (at === undefined && to !== 'earliest' && to !== 'latest')
     throw new ConsoleError(400, `A reset by ${to} needs a value.`);
 
-  const group = await findGroup(context);
-  const positions = (await readCommits(view, [group]))(group);
-  if (positions instanceof Unknown) throw new ConsoleError(positions.isForbidden ? 403 : 503, positions.reason);
+  const positions = await commitsOf(view, await findGroup(context));
   const current = new Map(positions.map((position) => [nameOf(position), position.offset]));
   const topics =
     topic === undefined
@@ -138,19 +169,18 @@ async function preview(
     listed('latest'),
     to === 'time' ? listed(new Date(Math.max(0, at!))) : [],
   ]);
+  const ids = new Map(topics.map(({ name, topicId }) => [name, topicId]));
   return places.map((place, index) => {
     const [from, start, end, time = -1] = [current.get(nameOf(place)), starts[index]!, ends[index]!, times[index]];
     const wanted = { earliest: start, latest: end, time: time < 0 ? end : time, offset: at!, shift: from! + at! }[to];
-    return { ...place, from, to: Math.min(end, Math.max(start, wanted)) };
+    return { ...place, topicId: ids.get(place.topic), from, to: Math.min(end, Math.max(start, wanted)) };
   });
 }
 
 /** The audit log gets the former offsets, from which a reset can restore them. */
 async function deleteOffsets(context: RequestContext): Promise<void> {
   const [{ view, param }, group] = [context, await findGroup(context)];
-  const commits = (await readCommits(view, [group]))(group);
-  if (commits instanceof Unknown) throw new ConsoleError(commits.isForbidden ? 403 : 503, commits.reason);
-  const former = commits
+  const former = (await commitsOf(view, group))
     .filter(({ topic }) => topic === param('topic'))
     .map(({ partition, offset }) => ({ partition, offset }));
   if (former.length === 0) throw new ConsoleError(404, `The group has no offsets in ${param('topic')}.`);
@@ -210,7 +240,10 @@ export function groupRoutes({ route }: Api): Route[] {
       const [group, { rows }] = [await findGroup(context), await body()];
       const offsets = rows.map(({ topic, partition, to }) => ({ topic, partition, offset: to }));
       const call = kindOf(group) === 'share' ? 'alterShareGroupOffsets' : 'alterGroupOffsets';
-      await context.change(rows, () => context.view.admin[call](group.groupId, offsets));
+      await context.change(rows, async () => {
+        await requirePreviewed(context.view, group, rows);
+        await context.view.admin[call](group.groupId, offsets);
+      });
     }),
     route('DELETE /groups/:group/offsets/:topic', 'Deletes offsets of a group', {}, deleteOffsets),
     route('DELETE /groups/:group', 'Deletes a group', {}, ({ view, param, change }) =>

@@ -3,6 +3,7 @@
  * column by which it is sorted.
  */
 
+import { type Uuid, ZERO_UUID } from '@skarab/base';
 import type { ConfigEntry, TopicDescription } from '@skarab/client';
 import { nameOf } from '@skarab/client/internal';
 import type { Route } from '@skarab/http';
@@ -156,8 +157,10 @@ export function topicRoutes({ route }: Api): Route[] {
         if (partitions !== undefined) await view.admin.createPartitions({ topic: name, total: partitions });
       });
     }),
-    route('DELETE /topics/:topic', 'Deletes a topic', {}, ({ view, param, change }) =>
-      change(undefined, () => view.admin.deleteTopics(param('topic'))),
-    ),
+    route('DELETE /topics/:topic', 'Deletes a topic', {}, ({ request, view, param, change }) => {
+      // Old brokers have no topic IDs.
+      const topicId = (request.query.get('topicId') ?? ZERO_UUID) as Uuid;
+      return change(undefined, () => view.admin.deleteTopics(topicId === ZERO_UUID ? param('topic') : { topicId }));
+    }),
   ];
 }
