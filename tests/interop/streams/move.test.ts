@@ -118,7 +118,7 @@ testOnBoth('a running application moves from Java to us and back with exact resu
   await work(java, 'first');
   await leave(java);
   const topics = await admin.listTopics();
-  await work(ours, 'second', { leaveGroup: 'always' });
+  await work(ours, 'second', { leaveGroup: 'for-java' });
   const metrics = await leave(ours);
   await work(java, 'third');
   await shop.closeWindows().then(drained);

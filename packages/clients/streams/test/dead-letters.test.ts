@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { text } from '@skarab/client';
-import { TestDriver, type Topology } from '../src/index.ts';
-import { a, b, built, Host } from './task-host.ts';
+import { type Table, TestDriver, type Topology } from '../src/index.ts';
+import { a, b, built, Host, out } from './task-host.ts';
 
 const reject = (value: unknown): void => assert.ok(!String(value).includes('bad'));
 const latest = (app: Topology, emit: 'updates' | 'final') =>
@@ -64,5 +64,56 @@ test('a dead letter holds a record whose timestamp is NaN, and the failed result
   assert.deepEqual(
     driver.read({ name: 'dead', key: text, value: text }).map(({ key, value }) => `${key} ${value}`),
     ['j noon', 'k ["bad"]'],
+  );
+});
+
+type Rows = Table<string, string>;
+const checked = (value: string): string => reject(value) ?? value;
+const concatenated = (rows: Rows) =>
+  rows
+    .groupBy((value) => ({ key: 'k', value: checked(value) }), { key: text, value: text })
+    .reduce({ add: (all, one) => all + one, subtract: (all, one) => all.replace(one, ''), name: 'all' });
+
+/** Tables whose key `k` has the value of the row `k` of `a`, and whose step fails for a bad value. */
+const DERIVED: Record<string, (left: Rows, right: Rows) => Rows> = {
+  mapValues: (left) => concatenated(left.mapValues(checked)),
+  filter: (left) => concatenated(left.filter((value) => checked(value) !== '')),
+  groupBy: concatenated,
+  join: (left, right) => concatenated(left.join(right, checked)),
+  'a foreign key': (left, right) =>
+    left.join(right, (value) => value, { name: 'j', foreignKey: (value) => checked(value) && 'k' }),
+  'the joiner of a foreign-key join': (left, right) => left.join(right, checked, { name: 'j', foreignKey: () => 'k' }),
+};
+
+for (const [step, derive] of Object.entries(DERIVED))
+  test(`a row for which ${step} fails is absent until the next update, which is no dead letter`, async (t) => {
+    const app = built((app) => derive(app.table(a, { name: 'a' }), app.table(b, { name: 'b' })).to(out));
+    const onError = t.mock.fn(() => 'skip' as const);
+    await using driver = new TestDriver(app, { onError });
+    await driver.send(b, { key: 'k', value: 'right' });
+    for (const value of ['first', 'bad', 'second', 'bad', null]) {
+      await driver.send(a, { key: 'k', value });
+      assert.equal(driver.read(out).at(-1)?.value || null, value === 'bad' ? null : value);
+    }
+    assert.equal(onError.mock.callCount(), 2);
+  });
+
+test('a table accepts no row that is too large to be kept as a replaced value', () => {
+  const app = built((app) =>
+    app
+      .stream(b)
+      .repartition({ name: 'r' })
+      .join(app.table(a, { name: 'a' }), String),
+  );
+  const host = new Host(app, { deadLetters: 'dead' }, undefined, [], 1);
+  host.results = () => [];
+  host.limits.lowerMaxSize('app-a-replaced-changelog', 1000);
+  for (const input of host.task.inputs) host.task.setPosition(input, 0, 0);
+  host.task.setUpstream('app-r-repartition', { endOffset: 0, watermarkMs: 0, isCaughtUp: true, isIdle: false });
+  host.add('a', ['k', 'x'.repeat(850), 1], ['k', 'small', 2]);
+  host.run();
+  assert.deepEqual(
+    host.sent.filter(({ topic }) => topic === 'dead').map(({ value }) => value!.length),
+    [850],
   );
 });

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { type Serde, text } from '@skarab/client';
 import { eventually } from '../../../../tests/harness/eventually.ts';
 import { readCommitMetadata, WATERMARK } from '../src/core/formats/commit-metadata.ts';
+import { UpstreamProgress } from '../src/core/runtime/upstream-progress.ts';
 import { IdleRule } from '../src/core/task/idle-rule.ts';
 import { long, TestDriver, type Topology, topic, type Windows } from '../src/index.ts';
 import { sceneOf, textTopic } from './running-scene.ts';
@@ -46,6 +47,36 @@ test('keeps a window open for an empty input of the same task until that is idle
     [resultsAt(50), resultsAt(149), host.task.deadlineMs, resultsAt(150)],
     [['k@0 2'], [], 150, ['k@10 2']],
   );
+});
+
+test('takes a partition for idle although it gets records without a valid timestamp', () => {
+  const app = finals((app) => app.stream(a).merge(app.stream(b)) as never, { size: 10 });
+  const host = new Host(app, { partitionIdleMs: 100, deadLetters: 'dead' });
+  host.add('b', ['k', 'x', 2]);
+  host.add('a', ['k', 'x', 1], ['k', 'x', 15]);
+  const results = [0, 60, 120].flatMap((nowMs) => {
+    host.add('b', ['k', 'x', -1], ['k', 'x', 86_400_000 * 2]);
+    return [host.run(nowMs), host.commit(nowMs) && host.results()].flat();
+  });
+  assert.deepEqual(results, ['k@0 2']);
+});
+
+test('passes over an upstream partition that gets only aborted or invalid records', () => {
+  const app = finals((app) => app.stream(a).repartition({ name: 'r' }) as never, { size: 10 });
+  const [busy, junk] = [new Host(app), new Host(app, { deadLetters: 'dead' })];
+  const progress = new UpstreamProgress(app.plan('app'), 100);
+  junk.add('a', ['k', 'x', 1]);
+  const watermarks = [0, 60, 120].map((nowMs) => {
+    busy.add('a', ['k', 'x', 10 + nowMs]);
+    junk.add('a', ['k', 'x', -1]);
+    const inputs = [busy, junk].map((host) => {
+      host.run(nowMs);
+      const [committed] = host.commit(nowMs);
+      return { committed, endOffset: committed!.offset };
+    });
+    return progress.update(nowMs, ['app-r-repartition'], () => inputs).get('app-r-repartition')![0]!.watermarkMs;
+  });
+  assert.deepEqual(watermarks, [1, 1, 10]);
 });
 
 test('closes a window while only filtered records arrive, but not ahead of the input that is left', () => {

@@ -6,6 +6,7 @@ import type { ByteStore } from '../src/core/state/byte-store.ts';
 import { MemoryStore } from '../src/core/state/memory-store.ts';
 import { Task } from '../src/core/task/task.ts';
 import type { OutgoingRecord, TaskEvent, TaskOffset, TaskSettings } from '../src/core/task/task-ports.ts';
+import { WriteLimits } from '../src/core/task/write-limits.ts';
 import { Topology, topic } from '../src/index.ts';
 
 export const [a, b, out] = ['a', 'b', 'out'].map((name) => topic(name, { key: text, value: text })) as [
@@ -19,6 +20,7 @@ export type Entry = readonly [key: string, value: string, timestamp: number];
 export class Host {
   readonly task: Task;
   readonly sent: OutgoingRecord[] = [];
+  readonly limits: WriteLimits = new WriteLimits();
   readonly events: TaskEvent[] = [];
   readonly #offsets = new Map<string, number>();
   #wakes = 0;
@@ -34,6 +36,7 @@ export class Host {
     const ports = {
       store,
       globalStore: store,
+      limits: this.limits,
       send: (record: OutgoingRecord) => void this.sent.push(record),
       report: (event: TaskEvent) => this.events.push(event),
       wake: () => void this.#wakes++,

@@ -201,7 +201,7 @@ export class StartChecks {
     telemetry.failCheck(
       'OFFSETS_LOST',
       `the group has no offsets for ${topic}, although ${state.topic} has state, so records would be counted twice or skipped`,
-      'they were deleted or have expired: set them with kafka-consumer-groups.sh --reset-offsets, or reset the application',
+      'they were deleted or have expired, or the topic was recreated: set them with kafka-consumer-groups.sh --reset-offsets, or reset the application',
     );
   }
 

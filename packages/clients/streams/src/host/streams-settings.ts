@@ -40,8 +40,9 @@ export const streamsSettings = {
    * What `close` does with the member's tasks. With `auto`, members that keep running take them over, but a streams
    * group whose members all close keeps its assignment for one session timeout. With `always`, the member leaves at
    * once. With `never`, its tasks wait for its restart, at most for the session timeout.
+   * `for-java` is like `always`, and also prepares the offsets for Java's library.
    */
-  leaveGroup: choice('', 'auto', ['auto', 'always', 'never']),
+  leaveGroup: choice('', 'auto', ['auto', 'always', 'never', 'for-java']),
   /** In a classic group: how many other members keep a copy of each task's state. */
   standbyReplicas: integer('num.standby.replicas', 0),
   /**

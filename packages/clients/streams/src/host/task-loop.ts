@@ -166,12 +166,12 @@ export class TaskLoop {
     else await this.#idle(stateManager.cache.isFull ? [] : this.#runs, Math.min(commitInMs, limitMs));
   }
 
-  /** Commits for the last time. A member that leaves for good may be followed by Java, which cannot skip records. */
+  /** Commits for the last time. Java cannot skip the records that a sort buffer has passed. */
   async #finish(): Promise<void> {
     const { config, telemetry } = this.#dependencies;
-    const hasGaps = (): boolean => config.leaveGroup === 'always' && this.#runs.some((run) => run.hasGaps);
+    const hasGaps = (): boolean => config.leaveGroup === 'for-java' && this.#runs.some((run) => run.hasGaps);
     const hadGaps = hasGaps();
-    await this.#drain(this.#runs, config.leaveGroup === 'always');
+    await this.#drain(this.#runs, config.leaveGroup === 'for-java');
     if (hasGaps())
       telemetry.warn(
         'SORTED_RECORDS_LEFT',

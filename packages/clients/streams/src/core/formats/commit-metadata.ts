@@ -27,6 +27,8 @@ export interface LastCommit {
 
 /** The name of the entry that holds the watermark of the offset's partition. */
 export const WATERMARK = '#watermark';
+/** The name of the entry that holds `RecordQueue.timedOffset`, if that is not the committed offset. */
+export const TIMED_OFFSET = '#timed';
 /** The name of the entry that repeats the offset. It shows whether Java, which keeps all entries, has gone on since. */
 export const OWN_OFFSET = '#offset';
 

@@ -23,6 +23,7 @@ import type { TaskContext } from '../task/task-context.ts';
 import type { StoreSpec } from '../topology/store-plan.ts';
 import { afterCaches } from './after-caches.ts';
 import { keepPastValues } from './past-values.ts';
+import { forNewRow, forOldRow } from './row-functions.ts';
 import type { Mapper } from './stateless.ts';
 import type { Joiner } from './stream-join.ts';
 import type { ValueGetterSupplier } from './value-getter.ts';
@@ -62,8 +63,8 @@ export function subscribe(spec: ForeignKeyJoinSpec, isVersioned: boolean): Opera
         node.forward(createRecord(foreignKey, subscription, record.timestamp, record.headers));
       };
 
-      const was = old === null ? null : (spec.foreignKeyOf(old, key) ?? null);
-      const is = value === null ? null : (spec.foreignKeyOf(value, key) ?? null);
+      const was = old === null ? null : forOldRow(node, record, () => spec.foreignKeyOf(old, key) ?? null);
+      const is = value === null ? null : forNewRow(node, record, () => spec.foreignKeyOf(value, key) ?? null);
       if (is === null && !spec.isLeft) {
         if (was !== null) send(was, Instruction.deleteAndRespond);
         return;
@@ -164,11 +165,15 @@ export function resolveResponse(spec: ForeignKeyJoinSpec, requestSink: Operator)
       return lookUp(key, timestamp);
     };
 
+    const foreignKeyOf = (record: StreamRecord, value: unknown): unknown =>
+      forOldRow(node, record, () => spec.foreignKeyOf(value, record.key) ?? null);
+
     // A computed table has no stored bytes. If its serde now writes other bytes, for example with a new schema ID, no
     // response would ever match again. So the row subscribes again, unless its hash differs every time.
-    const subscribeAgain = ({ key, timestamp, headers }: StreamRecord, value: unknown): void => {
+    const subscribeAgain = (record: StreamRecord, value: unknown): void => {
+      const { key, timestamp, headers } = record;
       const hash = murmur3(bytesOf(values.encode(value)));
-      const foreignKey = spec.foreignKeyOf(value, key) ?? null;
+      const foreignKey = foreignKeyOf(record, value);
       const latest = lookUp(key);
       if (foreignKey === null || latest === undefined || !isHashOf(bytesOf(values.encode(latest.value)), hash)) return;
       const primaryKey = bytesOf(primaryKeys.encode(key));
@@ -192,7 +197,7 @@ export function resolveResponse(spec: ForeignKeyJoinSpec, requestSink: Operator)
 
       // In an inner join, an update without a match gets no response, so an outdated retraction may be the last one.
       const retracts = !isCurrent && !spec.isLeft && !isSorted && value === null;
-      if (retracts && (left === undefined || (spec.foreignKeyOf(left.value, record.key) ?? null) === null))
+      if (retracts && (left === undefined || foreignKeyOf(record, left.value) === null))
         return node.forward(createRecord(record.key, null, record.timestamp, record.headers));
       if (!isCurrent && left !== undefined && (retracts || left.bytes === undefined))
         subscribeAgain(record, left.value);
@@ -203,7 +208,7 @@ export function resolveResponse(spec: ForeignKeyJoinSpec, requestSink: Operator)
       node.forward(
         createRecord(
           record.key,
-          exists ? (spec.joiner(left.value, value, record.key) ?? null) : null,
+          exists ? forNewRow(node, record, () => spec.joiner(left.value, value, record.key) ?? null) : null,
           record.timestamp,
           record.headers,
         ),

@@ -15,6 +15,7 @@ import type { TableStore } from '../state/state-store.ts';
 import type { ProcessorNode } from '../task/processor-node.ts';
 import { createRecord, type RecordContext, type StreamRecord } from '../task/stream-record.ts';
 import type { Cache } from '../task/task-context.ts';
+import { forNewRow, forOldRow } from './row-functions.ts';
 import type { Joiner } from './stream-join.ts';
 import type { ForwardingOptions } from './table-writer.ts';
 import type { ValueGetter, ValueGetterSupplier } from './value-getter.ts';
@@ -94,10 +95,11 @@ export class JoinChanges implements Cache {
     // The joiner may mutate its arguments, so the old result gets its own lookups.
     const earlier = (side: number): unknown =>
       old[side] === undefined ? (this.#sides[side]!(key)?.value ?? null) : old[side];
-    const before = this.#sendsOldValues ? this.#resultOf(earlier(0), earlier(1), key) : null;
-    const after = this.#resultOf(found[0]?.value ?? null, found[1]?.value ?? null, key);
-    this.#node.forward(
-      createRecord(key, after, Math.max(record.timestamp, other?.timestamp ?? -1), record.headers, before),
-    );
+    const node = this.#node;
+    const before = this.#sendsOldValues
+      ? forOldRow(node, record, () => this.#resultOf(earlier(0), earlier(1), key))
+      : null;
+    const after = forNewRow(node, record, () => this.#resultOf(found[0]?.value ?? null, found[1]?.value ?? null, key));
+    node.forward(createRecord(key, after, Math.max(record.timestamp, other?.timestamp ?? -1), record.headers, before));
   }
 }

@@ -10,6 +10,7 @@ import type { Operator } from '../task/processor-node.ts';
 import { createRecord } from '../task/stream-record.ts';
 import type { TaskContext } from '../task/task-context.ts';
 import type { StoreSpec } from '../topology/store-plan.ts';
+import { forNewRow, forOldRow } from './row-functions.ts';
 import { type Mapper, type Pair, requireKeyValue } from './stateless.ts';
 import { type ForwardingOptions, TableWriter } from './table-writer.ts';
 
@@ -43,10 +44,11 @@ export function computedTable(state: TableState, compute: Mapper, skipsAbsent: b
     const { sendsOldValues } = state;
     return (record) => {
       const { key, timestamp, headers } = record;
-      const value = record.value === null ? null : compute(record.value, key);
+      const value = record.value === null ? null : forNewRow(node, record, () => compute(record.value, key));
       const maySkip = skipsAbsent && sendsOldValues && value === null;
       if (writer === undefined) {
-        const old = sendsOldValues && record.old !== null ? compute(record.old, key) : null;
+        const old =
+          sendsOldValues && record.old !== null ? forOldRow(node, record, () => compute(record.old, key)) : null;
         if (!maySkip || old !== null) node.forward(createRecord(key, value, timestamp, headers, old, record.isLatest));
         return;
       }
@@ -74,16 +76,16 @@ export function regroup(
     return (record) => {
       if (isVersioned && !record.isLatest)
         return node.drop('superseded', record, 'the table has a later version of its key');
-      const pairOf = (value: unknown): Pair | undefined => {
-        const pair = value === null ? undefined : requireKeyValue(selector(value, record.key));
-        if (pair === undefined || (pair.key != null && pair.value != null)) return pair;
+      const pairOf = (value: unknown, call: typeof forNewRow): Pair | undefined => {
+        const pair = value === null ? null : call(node, record, () => requireKeyValue(selector(value, record.key)));
+        if (pair === null || (pair.key != null && pair.value != null)) return pair ?? undefined;
         if (value === record.value)
           node.drop(pair.key == null ? 'null-key' : 'null-value', record, 'groupBy returned null for it');
         return undefined;
       };
       const send = (key: unknown, change: Change) =>
         node.forward(createRecord(key, change, record.timestamp, record.headers));
-      const [added, subtracted] = [pairOf(record.value), pairOf(record.old)];
+      const [added, subtracted] = [pairOf(record.value, forNewRow), pairOf(record.old, forOldRow)];
       if (added !== undefined && subtracted !== undefined && isSame(added.key, subtracted.key))
         return send(added.key, [added.value, subtracted.value]);
       if (subtracted !== undefined) send(subtracted.key, [null, subtracted.value]);

@@ -9,7 +9,7 @@
  * 3. Once task 1_2 has processed offset 899, it has every record before 10:05.
  */
 import { getOrInsert } from '@skarab/base';
-import { findTime, readCommitMetadata, WATERMARK } from '../formats/commit-metadata.ts';
+import { findTime, readCommitMetadata, TIMED_OFFSET, WATERMARK } from '../formats/commit-metadata.ts';
 import { IdleRule } from '../task/idle-rule.ts';
 import type { TaskOffset, UpstreamReport } from '../task/task-ports.ts';
 import { findTimedRepartitions, type TimedRepartition } from '../topology/lineage.ts';
@@ -75,7 +75,7 @@ export class UpstreamProgress {
           name: `${input}-${partition}`,
           timeMs: times.get(WATERMARK) ?? -1,
           heldMs: findTime(times, heldName) ?? Number.POSITIVE_INFINITY,
-          offset: endOffset,
+          offset: findTime(times, TIMED_OFFSET) ?? committed?.offset ?? -1,
           isCaughtUp: isAtEnd && reportOf(input)?.isIdle !== false,
           isDone: isAtEnd && findTime(times, closingName) === undefined && reportOf(input)?.isCaughtUp !== false,
         };

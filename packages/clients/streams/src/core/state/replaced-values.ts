@@ -16,6 +16,8 @@ import { scan } from './state-store.ts';
 import type { WindowStore } from './window-store.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;
+/** What an entry has in addition to its row: the 13 bytes of `WindowStore.idAt`, and a timestamp. */
+const ENTRY_OVERHEAD = 21;
 
 export class ReplacedValues {
   readonly #store: WindowStore;
@@ -24,6 +26,11 @@ export class ReplacedValues {
   constructor(store: WindowStore, nowMs: () => number) {
     this.#store = store;
     this.#nowMs = nowMs;
+  }
+
+  /** @throws RangeError if a row with this many bytes could not be kept here, so that no update could replace it. */
+  checkSize(size: number): void {
+    this.#store.checkSize(size + ENTRY_OVERHEAD);
   }
 
   /** Call this before each update of `table`. */

@@ -3,6 +3,7 @@ export interface InputProgress {
   readonly name: string;
   /** The event time that the partition has reached, or -1. */
   readonly timeMs: number;
+  /** The offset after the last record with a valid timestamp. */
   readonly offset: number;
   /** Whether all its records are processed. */
   readonly isCaughtUp: boolean;
@@ -14,9 +15,9 @@ const MAX_HISTORY_LENGTH = 32;
 /**
  * Keeps idle partitions from holding back event time for ever.
  *
- * A partition is idle if it is fully processed and has had no record for `idleMs`. It is then assumed to have reached
- * the highest time that any partition had `idleMs` ago. So when records arrive again after a pause of all partitions,
- * the partition that gets them first does not make those of the others late.
+ * A partition is idle if it is fully processed and has had no valid record for `idleMs`. It is then assumed to have
+ * reached the highest time that any partition had `idleMs` ago. So when records arrive again after a pause of all
+ * partitions, the partition that gets them first does not make those of the others late.
  */
 export class IdleRule {
   /** The wall-clock time at which `apply` may give other results even if no partition has changed. */

@@ -43,6 +43,10 @@ export class RecordQueue implements HeaderSource {
   lag: number | undefined;
   /** The highest timestamp processed from this queue. */
   timeMs = -1;
+  /**
+   * The offset after the last record that has counted for the partition time, or 0. Other records end no idle period.
+   */
+  timedOffset = 0;
   /** It leaves out timestamps that are far ahead, so that a wrong clock moves no watermark. */
   readonly time = new PartitionTime();
   /** Set for a repartition topic whose readers wait for the tasks that write it. */
@@ -148,7 +152,9 @@ export class RecordQueue implements HeaderSource {
         this.#reportFuture(timestamp, 'it can close all earlier windows, whose records are then late');
       this.timeMs = timestamp;
     }
-    if (!isFarAhead(task, timestamp) && this.time.observe(timestamp, settings.isSequential ? timestamp : nowMs))
+    if (isFarAhead(task, timestamp)) return;
+    this.timedOffset = task.recordContext.offset + 1;
+    if (this.time.observe(timestamp, settings.isSequential ? timestamp : nowMs))
       this.#reportFuture(timestamp, `after ${RECORDS_TO_PASS_CLOCK} such records in a row, the watermark follows them`);
   }
 

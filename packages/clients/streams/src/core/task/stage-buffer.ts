@@ -59,6 +59,8 @@ interface InputPosition {
   readonly topic: string;
   /** The offset of the first record that is not processed, or -1 if it is unknown. */
   readonly offset: number;
+  /** See `RecordQueue.timedOffset`. */
+  readonly timedOffset: number;
   readonly timeMs: number;
   /** The entries of the input's `SortMark`, if records after `offset` may be processed. */
   readonly mark: Barrier['times'] | undefined;

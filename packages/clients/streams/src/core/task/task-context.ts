@@ -144,11 +144,17 @@ export class TaskContext {
       this.prepare(plan.value, plan.serdeTopic, false, 'read');
       const bytes = isGlobal ? this.ports.globalStore(name) : this.ports.store(name);
       const changelog = this.#changelogWriter(plan);
-      const checkSize = changelog && ((size: number) => this.limits.checkSize(plan.changelog!, size));
+      const replaced = plan.layout.kind === 'key-value' ? this.#openReplaced(name) : undefined;
+      const checkSize =
+        changelog &&
+        ((size: number) => {
+          this.limits.checkSize(plan.changelog!, size);
+          replaced?.checkSize(size);
+        });
       const store = openStore(plan, this.guard(bytes, checkSize), changelog);
       if (checkSize !== undefined) store.checkSize = checkSize;
       store.users = getOrInsert(this.#description.users, name, () => []);
-      if (store instanceof KeyValueStore) store.replaced = this.#openReplaced(name);
+      if (store instanceof KeyValueStore) store.replaced = replaced;
       const mismatch = checkStoredKeys(store);
       if (mismatch !== undefined) this.failFatally(mismatch);
       return store;

@@ -1,4 +1,10 @@
-import { OWN_OFFSET, readCommitMetadata, WATERMARK, writeCommitMetadata } from '../formats/commit-metadata.ts';
+import {
+  OWN_OFFSET,
+  readCommitMetadata,
+  TIMED_OFFSET,
+  WATERMARK,
+  writeCommitMetadata,
+} from '../formats/commit-metadata.ts';
 import type { TimedRepartition } from '../topology/lineage.ts';
 import type { Progress } from './event-time.ts';
 import { IdleRule } from './idle-rule.ts';
@@ -80,12 +86,15 @@ export class TaskInputs implements StageInput {
 
   get barrier(): Barrier {
     return {
-      inputs: this.queues.map(({ topic, nextOffset: offset, eventTimeMs: timeMs, hasGaps, mark, fetched }) => ({
-        topic,
-        offset,
-        timeMs,
-        mark: hasGaps ? mark.save(fetched.nextOffset) : undefined,
-      })),
+      inputs: this.queues.map(
+        ({ topic, nextOffset: offset, timedOffset, eventTimeMs: timeMs, hasGaps, mark, fetched }) => ({
+          topic,
+          offset,
+          timedOffset,
+          timeMs,
+          mark: hasGaps ? mark.save(fetched.nextOffset) : undefined,
+        }),
+      ),
       times: [],
     };
   }
@@ -136,7 +145,7 @@ export class TaskInputs implements StageInput {
     const inputs = queues.map((queue) => ({
       name: queue.topic,
       timeMs: queue.upstream === undefined ? queue.eventTimeMs : queue.watermarkMs,
-      offset: queue.nextOffset,
+      offset: queue.timedOffset,
       isCaughtUp: isEmpty(queue) && queue.upstream?.isIdle !== false,
     }));
 
@@ -290,10 +299,11 @@ export function toOffsets(
 ): TaskOffset[] {
   return inputs
     .filter(({ offset }) => offset >= 0)
-    .map(({ topic, offset, timeMs: partitionTimeMs, mark = [] }) => {
+    .map(({ topic, offset, timedOffset, timeMs: partitionTimeMs, mark = [] }) => {
       const watermarkMs = watermarks.get(topic) ?? -1;
       const all = [...times, ...mark];
       if (watermarkMs >= 0) all.push([WATERMARK, watermarkMs]);
+      if (watermarks.has(topic) && timedOffset !== offset) all.push([TIMED_OFFSET, timedOffset]);
       if (repeatsOffsets) all.push([OWN_OFFSET, offset]);
       return { topic, offset, metadata: writeCommitMetadata({ partitionTimeMs, times: all }) };
     });

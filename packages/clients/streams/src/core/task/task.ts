@@ -138,7 +138,8 @@ export class Task {
 
   /** The stream times and watermarks of the steps that use event time. Each is -1 until it is known. */
   get eventTimes(): readonly Pick<EventTime, 'ms' | 'watermarkMs'>[] {
-    return this.#times;
+    // A writer's time knows nothing of the idle rule, which only the readers of its topic can apply.
+    return this.#times.filter((time) => !this.#held.some((held) => held.time === time));
   }
 
   /**
