@@ -267,6 +267,19 @@ test('keeps a sorted, regrouped table and a foreign-key join right if their inpu
   }));
 
 /** Returns a task that has counted the update at offset 1, while that at offset 0 waits for the watermark. */
+test('gives a repartitioned stream no row whose TTL has ended by the time of its record', () =>
+  forSeeds(8, (random, seed) => {
+    const app = built((app) => lookUp(app.stream(a).repartition({ name: 'r' }), app.table(b, { name: 'b', ttl: 5 })));
+    const run = new RandomRun(app.plan('app'), random, []);
+    const expected = new Map<string, string>();
+    for (let time = 0; time < 40; time++) {
+      if (time % 10 === 0) append(run, ['b', 'k', 'row', time]);
+      append(run, ['a', 'k', String(time), time]);
+      expected.set(String(time), time % 10 < 5 ? 'row' : 'null');
+    }
+    assert.deepEqual(finish(run), expected, seed);
+  }));
+
 function countOutOfOrder(withLookup: boolean, committed: TaskOffset[] = [], timestamps = [30, 10], watermarkMs = 20) {
   const app = built((app) => {
     const counts = countByValue(app);

@@ -31,7 +31,7 @@ export class KeyValueStore extends StateStore implements TableStore {
    */
   readLive(id: ByteKey, streamTimeMs: number, asOfMs?: number): Uint8Array | undefined {
     const timestamped = this.#asOf(id, this.bytes.get(id), asOfMs);
-    return timestamped === undefined || this.hasExpired(timestamped, streamTimeMs) ? undefined : timestamped;
+    return timestamped === undefined || this.hasExpired(timestamped, streamTimeMs, asOfMs) ? undefined : timestamped;
   }
 
   /** Returns the entries of a range. Like `readLive`, it leaves out the updates after `asOfMs`. */
@@ -57,8 +57,10 @@ export class KeyValueStore extends StateStore implements TableStore {
     return asOfMs === undefined || this.replaced === undefined ? latest : this.replaced.find(id, asOfMs, latest);
   }
 
-  hasExpired(timestamped: Uint8Array, streamTimeMs: number): boolean {
-    return this.ttlMs !== undefined && timestampOf(timestamped) + this.ttlMs <= streamTimeMs;
+  /** Behind a repartition, the stream time trails the time `asOfMs` of the record that looks the entry up. */
+  hasExpired(timestamped: Uint8Array, streamTimeMs: number, asOfMs = -1): boolean {
+    if (this.ttlMs === undefined) return false;
+    return timestampOf(timestamped) + this.ttlMs <= Math.max(streamTimeMs, Number.isFinite(asOfMs) ? asOfMs : -1);
   }
 
   write(id: ByteKey, timestamped: Uint8Array | null, timestamp: number, isNew: boolean): WriteOutcome {

@@ -56,7 +56,7 @@ export function keyValueReader(
       const first = [low, start].sort()[1]!;
       if (high !== undefined && high <= first) return;
       for (const [id, timestamped] of store.scan(first, high, reverse, asOfMs?.()))
-        if (!store.hasExpired(timestamped, streamTimeMs()))
+        if (!store.hasExpired(timestamped, streamTimeMs(), asOfMs?.()))
           yield [store.keyOf(id), store.value.decodeTimestamped(timestamped)];
     },
   };
