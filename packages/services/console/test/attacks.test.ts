@@ -16,6 +16,7 @@ import { LogScanner } from '../src/records/log-scanner.ts';
 import { startConsole, Visitor } from './visitor.ts';
 
 const SECRET = 'hunter2';
+const TRACE = `Error: status 400: {"id":1,"email":"${SECRET}"}`;
 /**
  * Like the JVM's worker, it returns passwords as they were given. Each connector has the name of its plugin, and `Gone`
  * is not installed.
@@ -24,7 +25,7 @@ const connect = createServer(({ url = '' }, response) => {
   const [, kind, name, part] = url.split('/');
   const send = (body: object, status = 200) => response.writeHead(status).end(JSON.stringify(body));
   if (kind === 'connector-plugins') return name === 'Gone' ? send({}, 404) : send([{ name: 'pin', type: 'PASSWORD' }]);
-  if (part === 'status') return send({ name, connector: { state: 'FAILED' }, tasks: [] });
+  if (part === 'status') return send({ name, connector: { state: 'FAILED', trace: TRACE }, tasks: [] });
   return send({
     'connector.class': name,
     pin: SECRET,
@@ -85,6 +86,23 @@ test('a mask holds in keys and headers with broken JSON, and in a header that is
   await producer.send({ topic: 'cards-keys', key: broken, value: null, headers: { a: broken, email: SECRET, b: 'x' } });
   const { key, headers } = await visitor.get<ShownRecord>('topics/cards-keys/records/0/0');
   assert.deepEqual([key.text, ...headers.map(({ value }) => value.text)], ['***', '***', '***', 'x']);
+});
+
+test('a mask holds in binary headers, in XML, and in the stack traces of connectors', async () => {
+  await admin.createTopics(['cards-headers', 'statuses'].map((name) => ({ name, partitions: 1 })));
+  const headers = { a: Buffer.from(`\xffemail=${SECRET}`, 'latin1'), b: `<email>${SECRET}</email>`, 'x-email': SECRET };
+  await producer.send({ topic: 'cards-headers', value: null, headers });
+  const record = await visitor.get<ShownRecord>('topics/cards-headers/records/0/0');
+  assert.deepEqual(
+    record.headers.map(({ value }) => value.text),
+    ['***', '***', '***'],
+  );
+
+  await producer.send({ topic: 'statuses', key: 'status-task-a-0', value: JSON.stringify({ trace: TRACE }) });
+  assert.doesNotMatch(await visitor.outcome('GET', 'topics/statuses/records/0/0'), /hunter2|base64/);
+  for (const query of [{ text: SECRET }, { text: SECRET, valueFormat: 'text' }, { cel: 'value.trace != ""' }] as const)
+    assert.equal((await visitor.search('statuses', query)).matched, 0);
+  assert.equal((await visitor.get<ConnectorDetails>('connectors/Known')).trace, 'Error: status 400: ***');
 });
 
 test('a list has only the beginning of many and long headers, and the single record has all', async () => {

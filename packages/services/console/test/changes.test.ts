@@ -138,6 +138,7 @@ test('no change hits a topic that was created again since the page has shown it'
     ['POST', '/redrive', { to: 'target' }],
   ] as const)
     assert.match(await visitor.outcome(method, `topics/reborn${path}?topicId=${topicId}`, body), /created again/, path);
+  audited(/"Deletes a topic".*"failed","error":"HTTP 409"/);
   assert.deepEqual((await visitor.search('target')).records, []);
   await visitor.call('DELETE', `topics/reborn?topicId=${(await admin.describeTopics('reborn')).topicId}`);
 });

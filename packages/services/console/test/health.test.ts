@@ -6,8 +6,9 @@ import type { Kafka } from '@skarab/client';
 import { startBroker, startCluster } from '@skarab/testing';
 import { eventually, until } from '../../../../tests/harness/eventually.ts';
 import { seeds } from '../../../../tests/harness/seeds.ts';
+import type { Brokers } from '../src/api/cluster.ts';
 import type { Page } from '../src/api/common.ts';
-import type { GroupDetails } from '../src/api/groups.ts';
+import type { GroupDetails, ResetPreview } from '../src/api/groups.ts';
 import type { Activity, CheckName, CheckResult } from '../src/api/health.ts';
 import type { TopicRow } from '../src/api/topics.ts';
 import { type Check, judgeCluster } from '../src/core/health/verdict.ts';
@@ -23,6 +24,8 @@ const CHECKS: readonly CheckName[] = [
   'visibility',
 ];
 const HOUR_MS = 3_600_000;
+/** A sample that begins before a dead broker is fenced waits for it until the timeout, so that must be short. */
+const DEFAULT_TIMEOUT = { 'client.default.api.timeout.ms': '10000' };
 
 /** Runs the checks as the page does. */
 function runChecks(visitor: Visitor, names = CHECKS): Promise<Check[]> {
@@ -83,8 +86,7 @@ test('a dead broker is one critical problem, with rejected writes first among it
     { name: 'payments', assignment: [[1, 3]], configs },
     { name: 'single', assignment: [[3]] },
   ]);
-  // A sample that begins before the broker is fenced waits for it until this timeout, which is the console's default.
-  await using server = await startConsole(cluster.bootstrapServers, { 'client.default.api.timeout.ms': '10000' });
+  await using server = await startConsole(cluster.bootstrapServers, DEFAULT_TIMEOUT);
   const visitor = new Visitor(server);
   await untilOverview(visitor, /^The cluster is healthy$/);
 
@@ -104,6 +106,17 @@ test('a dead broker is one critical problem, with rejected writes first among it
 
   await cluster.start(3);
   await untilOverview(visitor, /^The cluster is healthy$/);
+});
+
+test('a broker that does not respond is not counted as up, although it has not been fenced', async () => {
+  await using broker = await startBroker();
+  broker.faults.dropConnection('DescribeConfigs', { clientId: 'console', times: Number.POSITIVE_INFINITY });
+  const timeouts = { 'client.default.api.timeout.ms': '2000', 'client.request.timeout.ms': '2000' };
+  await using server = await startConsole(broker.bootstrapServers, timeouts);
+  await new Visitor(server).until<CheckResult>('health/brokers', ({ scope, problems }) =>
+    assert.match(`${scope}: ${problems[0]?.text}`, /^0 of 1 up: Broker \d+ at .* does not respond/),
+  );
+  await new Visitor(server).until<Brokers>('brokers', ({ brokers }) => assert.ok(brokers[0]!.isSilent));
 });
 
 test('an offset that a leader does not report has that broker as its cause', async () => {
@@ -160,6 +173,75 @@ test('a partition in which its consumer has never committed counts from its star
     /\nwarning: The group billing has never committed in orders-1, where about 1,000 records/,
   );
   assert.equal((await visitor.get<GroupDetails>('groups/billing')).lag, 1000);
+});
+
+test('a group whose unread records were deleted has missed them, until it commits', async () => {
+  await using broker = await startBroker({ topics: ['orders'] });
+  const kafka = await broker.client();
+  await using admin = kafka.admin();
+  await writeOld(kafka, 'orders', 0, 43);
+  await admin.alterGroupOffsets('billing', { topic: 'orders', partition: 0, offset: 3 });
+  await using consumer = await joinIdly(kafka, 'billing', 'orders', 'consumer');
+  await using server = await startConsole(broker.bootstrapServers, { 'lag.warning.ms': '1' });
+  const visitor = new Visitor(server);
+
+  await admin.deleteRecords({ topic: 'orders', partition: 0, before: 41 });
+  await untilOverview(
+    visitor,
+    /stuck at offset 3 .* about 2 records.\nwarning: .* missed about 38 records of orders-0/,
+  );
+  assert.doesNotMatch(await visitor.outcome('GET', 'health/groups'), /"at":/);
+  await admin.deleteRecords({ topic: 'orders', partition: 0, before: 43 });
+  await untilOverview(visitor, /^1 problem.*\nwarning: The group billing has missed about 40 records.*$/);
+  await visitor.until<GroupDetails>('groups/billing', ({ lag, lostCount }) =>
+    assert.deepEqual([lag, lostCount], [0, 40]),
+  );
+  await consumer.commit([{ topic: 'orders', partition: 0, offset: 43 }]);
+  await untilOverview(visitor, /^The cluster is healthy$/);
+});
+
+test('a share group that starts at the end has no lag in older records', async () => {
+  const config = { 'group.share.heartbeat.interval.ms': 500, 'group.share.min.heartbeat.interval.ms': 500 };
+  await using broker = await startBroker({ topics: ['jobs'], config });
+  const kafka = await broker.client();
+  await writeOld(kafka, 'jobs', 0, 8);
+  broker.faults.fail('ShareFetch', 'NOT_LEADER_OR_FOLLOWER', Number.POSITIVE_INFINITY);
+  await using consumer = kafka.shareConsumer({ groupId: 'workers', topics: 'jobs' });
+  void consumer.forEach(() => {}).catch(() => {});
+
+  await using server = await startConsole(broker.bootstrapServers, { 'lag.warning.ms': '1' });
+  const visitor = new Visitor(server);
+  await visitor.until<Activity>('activity', ({ slowestGroups }) => assert.equal(slowestGroups[0]?.lag, 0));
+  await untilOverview(visitor, /^The cluster is healthy$/);
+  await writeOld(kafka, 'jobs', 0, 3);
+  await untilOverview(visitor, /critical: The group workers is stuck at offset 8 .* about 3 records/);
+});
+
+test('a partition without a leader makes the lag of a share group unknown, and a reset leaves it out', async () => {
+  await using cluster = await startCluster({ brokers: 3 });
+  await using admin = (await cluster.client()).admin();
+  await admin.createTopics({ name: 'jobs', assignment: [[1], [3]] });
+  const offsets = [0, 1].map((partition) => ({ topic: 'jobs', partition, offset: 0 }));
+  await eventually(() => admin.alterShareGroupOffsets('workers', offsets));
+  await eventually(() => admin.alterGroupOffsets('billing', offsets));
+  await cluster.stop(3);
+
+  await using server = await startConsole(cluster.brokers[0]!, DEFAULT_TIMEOUT);
+  const visitor = new Visitor(server);
+  await untilOverview(visitor, /unknown: .* lag of group workers: .*jobs-1/, ['groups']);
+  await visitor.until<ResetPreview>('groups/billing/reset-preview?to=latest', ({ rows, offline }) =>
+    assert.deepEqual([rows.map(({ partition }) => partition), offline], [[0], ['jobs-1']]),
+  );
+});
+
+test('a topic says that it may have more readers if the offsets of a group are forbidden', async () => {
+  await using broker = await startBroker({ topics: ['jobs'] });
+  await using admin = (await broker.client()).admin();
+  await admin.alterGroupOffsets('billing', { topic: 'jobs', partition: 0, offset: 0 });
+  broker.faults.fail('OffsetFetch', 'GROUP_AUTHORIZATION_FAILED', Number.POSITIVE_INFINITY);
+  await using server = await startConsole(broker.bootstrapServers);
+  const { warning } = await new Visitor(server).get<Page<unknown>>('groups?topic=jobs');
+  assert.match(warning!, /hide the offsets of 1 group/);
 });
 
 test('an open transaction is a problem if it is old or no coordinator knows it, and explains a group that waits', async () => {

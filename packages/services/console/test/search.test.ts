@@ -190,6 +190,14 @@ test('columns have exact fields, also from beyond the part of a value that a lis
   assert.deepEqual(records[0]!.cells, ['9223372036854775807', 'ü', 'null', null, null, 'z']);
 });
 
+test('exported columns keep the types of their values, and the spelling of numbers', async () => {
+  await fill('typed', [{ value: '{"r":10.50,"t":1e3,"n":null,"u":"null","a":{"b":[{"c":true}]},"a.b":"dot"}' }]);
+  const columns = 'columns=value.r,value.t,value.n,value.u,value.a.b[0].c,value.none';
+  assert.match(await exported('typed', `format=csv&${columns}`), /,10\.50,1e3,,"null","true",\r\n$/);
+  const fields = '"fields":{"value.r":10.50,"value.t":1e3,"value.n":null,"value.u":"null","value.a.b[0].c":true}';
+  assert.ok((await exported('typed', `format=jsonl&${columns}`)).includes(fields));
+});
+
 test('an export has all matches with all digits, is audited, and says if it ends at its limit', async () => {
   const json = (n: number) => `{\n"n": ${n}, "id": 9223372036854775807}`;
   await fill(
@@ -214,8 +222,8 @@ test('a CSV export quotes its cells, tells null from empty, and starts no formul
   );
   const cells = [`"'=1+1"`, `"' @SUM(A1)"`, `"'-2+3"`, '-2.5', `"a;'=cmd"`, '"a,""b""\nc"', '""'];
   assert.deepEqual((await exported('sheet', 'format=csv')).split('\r\n'), [
-    '"partition","offset","time","key","value","headers"',
-    ...cells.map((cell, offset) => `0,${offset},"1970-01-01T00:00:00.000Z",,${cell},"[]"`),
+    '"partition","offset","time","key","value","headers","keyFormat","valueFormat"',
+    ...cells.map((cell, offset) => `0,${offset},"1970-01-01T00:00:00.000Z",,${cell},"[]","null","text"`),
     '',
   ]);
 });

@@ -1,4 +1,5 @@
 /** Admin calls for share groups and their per-partition start offsets. */
+import type { KafkaError } from '@skarab/base';
 import { CoordinatorType } from '@skarab/connections';
 import {
   alterShareGroupOffsetsApi,
@@ -63,6 +64,10 @@ export interface ListedShareGroupOffsets {
   readonly groupId: string;
   /** The group's progress, with one entry for each partition. */
   readonly offsets: readonly SharePartitionOffset[];
+  /**
+   * The partitions that `offsets` lacks because the broker has reported an error for them. Absent if there are none.
+   */
+  readonly failures?: readonly (TopicPartition & { readonly error: KafkaError })[];
 }
 
 /** Returns the state, members and assignments of each share group. */
@@ -102,7 +107,7 @@ export function describeShareGroups(
   });
 }
 
-/** Returns the start offsets and lags of each share group. Partitions with errors are left out. */
+/** Returns the start offsets and lags of each share group. Partitions with errors are listed apart. */
 export function listShareGroupOffsets(
   access: AdminCluster,
   queries: readonly GroupOffsetsQuery[],
@@ -132,7 +137,18 @@ export function listShareGroupOffsets(
             .filter((partition) => errorIn(partition) === undefined)
             .map((fields) => shareOffset(topic, fields)),
         );
-        return [group.groupId, errorIn(group) ?? { groupId: group.groupId, offsets: offsets.sort(inOrder) }];
+        const failures = group.topics.flatMap(({ topicName: topic, partitions }) =>
+          partitions.flatMap((fields) => {
+            const error = errorIn(fields);
+            return error === undefined ? [] : [{ topic, partition: fields.partitionIndex, error }];
+          }),
+        );
+        const listed = {
+          groupId: group.groupId,
+          offsets: offsets.sort(inOrder),
+          ...(failures.length > 0 && { failures }),
+        };
+        return [group.groupId, errorIn(group) ?? listed];
       }),
     );
   });

@@ -41,10 +41,15 @@ const BrokerTable = ({ brokers }: { readonly brokers: readonly BrokerRow[] }) =>
       },
       {
         title: 'State',
-        sort: ({ isFenced }) => Number(!isFenced),
-        cell: ({ isFenced }) => (isFenced ? <Badge tone="critical">Fenced</Badge> : <Badge tone="good">Active</Badge>),
+        sort: ({ isFenced, isSilent }) => Number(!isFenced && !isSilent),
+        cell: ({ isFenced, isSilent }) =>
+          isFenced || isSilent ? (
+            <Badge tone="critical">{isFenced ? 'Fenced' : 'No response'}</Badge>
+          ) : (
+            <Badge tone="good">Active</Badge>
+          ),
       },
-      { title: 'Address', sort: (row) => row.address, kind: 'code', cell: ({ address: currentRoute }) => currentRoute },
+      { title: 'Address', sort: (row) => row.address, kind: 'code', cell: ({ address }) => address },
       { title: 'Rack', sort: (row) => row.rack, cell: ({ rack }) => rack ?? '–' },
       {
         title: 'Replicas',
@@ -144,7 +149,7 @@ const TieredTopics = () => (
         cell: ({ remoteOffsets, localOffsets }) => (
           <>
             {estimate(remoteOffsets)}
-            <Bar part={remoteOffsets} whole={remoteOffsets + localOffsets} />
+            <Bar part={remoteOffsets ?? 0} whole={(remoteOffsets ?? 0) + (localOffsets ?? 0)} />
           </>
         ),
       },

@@ -8,7 +8,7 @@ import { useLinkFacts } from '../shared/links.tsx';
 import { LocalList } from '../shared/list.tsx';
 import { useLoaded } from '../shared/loaded.ts';
 import { linkTo, navigate } from '../shared/route.ts';
-import { WhenLoaded } from '../shared/states.tsx';
+import { Empty, WhenLoaded } from '../shared/states.tsx';
 import { DeleteOffsets } from './delete-offsets.tsx';
 import { ProgressBadge, timeBehind } from './progress.tsx';
 import { Reset } from './reset.tsx';
@@ -48,14 +48,15 @@ function Actions({ group }: Props) {
   );
 }
 
-function Offsets({ group: { offsets, members } }: Props) {
+function Offsets({ group: { offsets, members, unknownReason } }: Props) {
+  if (offsets.length === 0 && unknownReason !== undefined) return <Empty title="The offsets are not known." />;
   const largest = offsets.reduce((max, { lag = 0 }) => Math.max(max, lag), 0);
   const clients = new Map(members.map(({ memberId, clientId }) => [memberId, clientId]));
 
   return (
     <LocalList<GroupOffset>
       noun="offsets"
-      advice="The group has not committed any yet."
+      advice="The group has not committed any yet, or your ACLs hide its topics."
       rows={offsets}
       keyOf={({ topic, partition }) => `${topic}-${partition}`}
       columns={[
@@ -157,6 +158,12 @@ export function Group({ name }: { readonly name: string }) {
               }}
             />
             {group.unknownReason && <p class="warning-text">The lag is not fully known: {group.unknownReason}</p>}
+            {group.lostCount !== undefined && (
+              <p class="warning-text">
+                The group has missed about {counted(group.lostCount, 'record')}. They were deleted before it had
+                committed past them.
+              </p>
+            )}
             {group.progress !== undefined && (
               <div class="columns">
                 <Chart title="Lag" unit="records behind" series={group.lagHistory} now={group.lag} />

@@ -16,14 +16,15 @@ const BADGES: Readonly<Record<Progress, readonly [string, Tone]>> = {
 };
 const BOUNDS = { 'at-least': '≥ ', 'at-most': '≤ ' };
 
-export function ProgressBadge({ group: { progress, stuckMs, catchUpMs } }: { readonly group: GroupStatus }) {
+export function ProgressBadge({ group: { progress, stuckMs, catchUpMs, lostCount } }: { readonly group: GroupStatus }) {
   if (progress === undefined) return <>–</>;
   const [text, tone] = BADGES[progress];
   return (
-    <Badge tone={tone}>
+    <Badge tone={lostCount !== undefined && tone === 'good' ? 'warning' : tone}>
       {text}
       {stuckMs !== undefined && ` for ${duration(stuckMs)}`}
       {catchUpMs !== undefined && ` in ${duration(catchUpMs)}`}
+      {lostCount !== undefined && `, missed ${count(lostCount)}`}
     </Badge>
   );
 }

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { GroupDetails, ResetQuery, ResetRow } from '../../src/api/groups.ts';
+import type { GroupDetails, ResetPreview, ResetQuery, ResetRow } from '../../src/api/groups.ts';
 import { ActionButton } from '../shared/action-button.tsx';
 import { request, urlOf } from '../shared/api.ts';
 import { Field, type Values } from '../shared/fields.tsx';
@@ -41,7 +41,7 @@ function ResetFields({ group }: { readonly group: GroupDetails }) {
   const label = VALUE_LABELS[to];
   const isComplete = label === undefined || at !== '';
   const query = { ...choice, at: to === 'time' ? new Date(at).getTime() : at };
-  const preview = useLoaded<{ rows: ResetRow[] }>(
+  const preview = useLoaded<ResetPreview>(
     isComplete ? urlOf(['groups', group.groupId, 'reset-preview'], query) : undefined,
     ONCE,
   );
@@ -73,6 +73,9 @@ function ResetFields({ group }: { readonly group: GroupDetails }) {
         <Field label="Partition" name="partition" type="number" min={0} placeholder="All" onInput={set('partition')} />
       </div>
       {isComplete && <WhenLoaded loaded={{ ...preview, data }}>{({ rows }) => <Preview rows={rows} />}</WhenLoaded>}
+      {isComplete && !!data?.offline.length && (
+        <p class="warning-text">Not reset, because they have no leader: {data.offline.join(', ')}.</p>
+      )}
     </>
   );
 }

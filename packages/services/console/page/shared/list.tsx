@@ -38,6 +38,7 @@ export function RemoteList<Row, Sort extends string>({
       <Toolbar noun={props.noun} total={loaded.data?.total}>
         {props.children}
       </Toolbar>
+      {loaded.data?.warning && <p class="warning-text">{loaded.data.warning}</p>}
       <WhenLoaded loaded={loaded}>{(page) => <Rows {...props} page={page} />}</WhenLoaded>
     </>
   );

@@ -15,6 +15,8 @@ export interface BrokerRow {
   readonly address: string;
   readonly rack: string | null;
   readonly isFenced: boolean;
+  /** Whether the broker does not respond to the console, although it is not fenced. */
+  readonly isSilent: boolean;
   readonly disks: readonly Disk[] | undefined;
 }
 
@@ -48,8 +50,8 @@ export interface QuorumMember {
 export interface TieredTopic {
   readonly name: string;
   /** The number of offsets that are only in remote storage. `localOffsets` is the number of offsets on local disks. */
-  readonly remoteOffsets: number;
-  readonly localOffsets: number;
+  readonly remoteOffsets: number | undefined;
+  readonly localOffsets: number | undefined;
   readonly localSize: number | undefined;
 }
 

@@ -22,6 +22,8 @@ export interface Page<Row> {
   /** How many rows match the search. */
   readonly total: number;
   readonly rows: readonly Row[];
+  /** Says why the list may lack rows. */
+  readonly warning?: string | undefined;
 }
 
 /**

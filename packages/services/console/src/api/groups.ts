@@ -41,6 +41,8 @@ export interface GroupStatus extends TimeLag {
   readonly catchUpMs: number | undefined;
   /** For how long the console has seen the group stuck. */
   readonly stuckMs: number | undefined;
+  /** The number of offsets that were deleted before the group had read them. They are not part of `lag`. */
+  readonly lostCount?: number | undefined;
   /** Why the group may be further behind than it seems. */
   readonly unknownReason: string | undefined;
 }
@@ -85,7 +87,7 @@ export interface GroupOffset extends TimeLag {
   /** The committed offset; undefined if the partition is assigned but has no commit yet. */
   readonly offset: number | undefined;
   readonly endOffset: number | undefined;
-  /** Without a commit, it counts from the start of the log. */
+  /** Without a commit, it counts from the start of the log, unless the group is known to start at the end. */
   readonly lag: number | undefined;
   /** Whether the first unread record is older than `lag.warning.ms`. */
   readonly isLate: boolean;
@@ -94,8 +96,8 @@ export interface GroupOffset extends TimeLag {
 }
 
 /**
- * The query of `GET C/groups/GROUP/reset-preview`, which returns `{ rows: ResetRow[] }`. `PUT C/groups/GROUP/offsets`
- * takes the same `{ rows }`, and fails with 409 if a `topicId` or a `from` is no longer true.
+ * The query of `GET C/groups/GROUP/reset-preview`, which returns a `ResetPreview`. `PUT C/groups/GROUP/offsets`
+ * takes its `{ rows }`, and fails with 409 if a `topicId` or a `from` is no longer true.
  */
 export interface ResetQuery {
   /** Where to move the offsets. `time`, `offset` and `shift` take their value from `at`. */
@@ -104,6 +106,12 @@ export interface ResetQuery {
   /** Default: all topics in which the group has offsets. */
   readonly topic?: string | undefined;
   readonly partition?: number | undefined;
+}
+
+export interface ResetPreview {
+  readonly rows: readonly ResetRow[];
+  /** The partitions that are left out because they have no leader, as `TOPIC-PARTITION`. */
+  readonly offline: readonly string[];
 }
 
 export interface ResetRow {

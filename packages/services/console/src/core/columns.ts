@@ -1,6 +1,6 @@
 /** Picks fields out of a record, for the columns of a list or an export. */
-import { isRawJSON } from '@skarab/base/json';
-import { parseExactJson } from '@skarab/serde';
+import { boundedJson } from '@skarab/base';
+import { isRawJSON, parseWithSource, rawJSON } from '@skarab/base/json';
 import type { Field, ShownRecord } from '../api/records.ts';
 import { isStructured } from './fields.ts';
 
@@ -9,7 +9,7 @@ export const COLUMNS = /^(key|value|headers)[.[][^,]+(,(key|value|headers)[.[][^
 
 function parse(field: Field): unknown {
   try {
-    return isStructured(field) ? parseExactJson(field.text) : undefined;
+    return isStructured(field) ? parseWithSource(boundedJson(field.text), rawJSON) : undefined;
   } catch {
     return undefined;
   }
@@ -21,21 +21,27 @@ function valueAt(json: unknown, path: readonly string[]): unknown {
   if (typeof json !== 'object' || json === null || isRawJSON(json)) return undefined;
   for (let length = path.length; length > 0; length--) {
     const name = path.slice(0, length).join('.');
-    if (Object.prototype.propertyIsEnumerable.call(json, name))
-      return valueAt((json as Record<string, unknown>)[name], path.slice(length));
+    if (!Object.prototype.propertyIsEnumerable.call(json, name)) continue;
+    const found = valueAt((json as Record<string, unknown>)[name], path.slice(length));
+    if (found !== undefined) return found;
   }
   return undefined;
 }
 
-/** Returns for each path a string as it is, any other value as JSON, or null if the record lacks the field. */
-export function cellsOf(record: ShownRecord, paths: readonly string[]): (string | null)[] {
+/** Returns the value at each path, or undefined if the record lacks the field. Numbers keep their spelling. */
+export function valuesAt(record: ShownRecord, paths: readonly string[]): unknown[] {
   const parsed: { key?: unknown; value?: unknown } = {};
   return paths.map((path) => {
     const [part, ...rest] = path.replace(/\[["']?(.*?)["']?\]/g, '.$1').split('.');
-    if (part !== 'key' && part !== 'value')
-      return record.headers.findLast(({ name }) => name === rest.join('.'))?.value.text ?? null;
+    if (part !== 'key' && part !== 'value') {
+      const header = record.headers.findLast(({ name }) => name === rest.join('.'))?.value;
+      return header?.format === 'null' ? null : header?.text;
+    }
     parsed[part] ??= parse(record[part]);
-    const found = valueAt(parsed[part], rest);
-    return found === undefined ? null : typeof found === 'string' ? found : JSON.stringify(found);
+    return valueAt(parsed[part], rest);
   });
 }
+
+/** Returns a string as it is, any other value as JSON, and null for a field that is missing. */
+export const cellText = (value: unknown): string | null =>
+  value === undefined ? null : typeof value === 'string' ? value : JSON.stringify(value);

@@ -22,6 +22,10 @@ export function isConnectConfig(key: Buffer | null, value: Buffer | null): boole
   );
 }
 
+/** Whether a record is one of a status storage topic with a stack trace, which may quote records. */
+export const hasConnectTrace = (key: Buffer | null, value: Buffer | null): boolean =>
+  key !== null && /^status-(task|connector)-/.test(key.toString('latin1', 0, 17)) && !!value?.includes('"trace":"');
+
 /**
  * Replaces every string in the JSON with `[hidden]`, except the `NEVER_SECRET` settings.
  *

@@ -1,11 +1,11 @@
 /** The file formats of an export. Each function returns whole lines. */
 import type { ExportFormat, Field, ShownRecord } from '../api/records.ts';
+import { cellText, valuesAt } from './columns.ts';
 import { isStructured } from './fields.ts';
 
 export interface FileFormat {
   readonly contentType: string;
   head(columns: readonly string[]): string;
-  /** `record.cells` has the values of the columns. */
   line(record: ShownRecord, columns: readonly string[]): string;
   /** The last line of a file that lacks records. */
   incomplete(reason: string): string;
@@ -35,6 +35,9 @@ function cellOf(text: string | null): string {
   return `"${text.replace(FORMULA, "'").replaceAll('"', '""')}"`;
 }
 
+/** Without these columns, the bytes 61 00 62 could not be told from the text 610062. */
+const FORMATS = ['keyFormat', 'valueFormat'];
+
 const rowOf = (cells: readonly (string | null)[]): string => `${cells.map(cellOf).join()}\r\n`;
 const textOf = ({ format, text }: Field): string | null => (format === 'null' ? null : text);
 
@@ -43,8 +46,9 @@ export const FILE_FORMATS: Readonly<Record<ExportFormat, FileFormat>> = {
     contentType: 'application/x-ndjson',
     head: () => '',
     line(record, columns) {
-      const { partition, offset, timestamp, key, value, cells } = record;
-      const fields = cells && Object.fromEntries(columns.map((path, index) => [path, cells[index]]));
+      const { partition, offset, timestamp, key, value } = record;
+      const values = valuesAt(record, columns).map((one, index) => [columns[index], one]);
+      const fields = columns.length === 0 ? undefined : Object.fromEntries(values);
       const plain = { partition, offset, timestamp, keyFormat: key.format, valueFormat: value.format, fields };
       return `${JSON.stringify(plain).slice(0, -1)},"key":${jsonOf(key)},"value":${jsonOf(value)},"headers":${headersOf(record)}}\n`;
     },
@@ -53,11 +57,14 @@ export const FILE_FORMATS: Readonly<Record<ExportFormat, FileFormat>> = {
   csv: {
     contentType: 'text/csv; charset=utf-8',
     // Excel needs the byte order mark to recognize UTF-8.
-    head: (columns) => `\ufeff${rowOf(['partition', 'offset', 'time', 'key', 'value', 'headers', ...columns])}`,
-    line(record) {
-      const { partition, offset, timestamp, key, value, cells = [] } = record;
+    head: (columns) =>
+      `\ufeff${rowOf(['partition', 'offset', 'time', 'key', 'value', 'headers', ...FORMATS, ...columns])}`,
+    line(record, columns) {
+      const { partition, offset, timestamp, key, value } = record;
+      const cells = valuesAt(record, columns).map((one) => (one === null ? null : cellText(one)));
       const time = (timestamp >= 0 && new Date(timestamp).toJSON()) || String(timestamp);
-      return rowOf([`${partition}`, `${offset}`, time, textOf(key), textOf(value), headersOf(record), ...cells]);
+      const content = [textOf(key), textOf(value), headersOf(record), key.format, value.format];
+      return rowOf([`${partition}`, `${offset}`, time, ...content, ...cells]);
     },
     incomplete: (reason) => rowOf([`incomplete: ${reason.replace(/\s+/g, ' ')}`]),
   },

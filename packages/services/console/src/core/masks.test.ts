@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Masks, maskJson, maskTest, mentionsMasked } from './masks.ts';
+import { Masks, maskJson, maskTest, maskTrace, mentionsMasked } from './masks.ts';
 
 const testOf = (rule: string) => maskTest(new Masks([rule]).of('customers'));
 
@@ -28,4 +28,13 @@ test('a mask hides a name however its words are joined', () => {
     assert.ok(testOf('customers:email')(name), name);
   for (const name of ['card-number', 'creditCardNumber']) assert.ok(testOf('customers:card_number')(name), name);
   assert.ok(!testOf('customers:id')('isValid'));
+});
+
+test('a stack trace keeps its frames, and the messages up to where they quote a masked field', () => {
+  const quotes = ['{\n "id": 1,\n "email":\n "a@b"}', '<email kind="work">a@b</email>', '(email)=(a@b)'];
+  for (const quote of quotes) {
+    const trace = `Error: status 400: ${quote}\n    at send\nCaused by: timeout`;
+    const masked = maskTrace(trace, testOf('customers:email'));
+    assert.match(masked, /^Error: status 400: \(?\*{3}\n {4}at send\nCaused by: timeout$/);
+  }
 });

@@ -17,8 +17,10 @@ const RULE = /^([\w.*-]+)\s*:\s*([\p{L}\p{N}_.*$@-]*[\p{L}\p{N}*]_*)$/u;
  * slow.
  */
 const MAX_NAME_LENGTH = 500;
-/** Matches a field name inside a string, as in `{"email":…}` or `Struct{email=…}`. */
-const NAME_IN_TEXT = /(?<![\p{L}\p{N}_.-])([\p{L}\p{N}_.-]+)\\*["']?\s*[:=]/gu;
+/** Matches a field name inside a string, as in `{"email":…}`, `Struct{email=…}`, `(email)=(…)` or `<email>`. */
+const NAME_IN_TEXT = /(?<![\p{L}\p{N}_.-])([\p{L}\p{N}_.-]+)\\*["')]?\s*[:=>]/gu;
+/** Splits a stack trace before each frame and each cause, so that a message of several lines stays whole. */
+const TRACE_PARTS = /(?=\n\s+at |\nCaused by: )/;
 
 /** The places between the words of a name such as `customerEmail`, `HTTPEmail`, `x-email` or `email2`. */
 const WORD_BREAK = /(?<=[\p{Ll}\p{N}])(?=\p{Lu})|(?<=\p{Lu})(?=\p{Lu}\p{Ll})|(?<=\p{L})(?=\p{N})|[\s-]/gu;
@@ -49,6 +51,11 @@ export class Masks {
 
   of(topic: string): MaskedNames {
     return new Set(this.#rules.filter(({ topics }) => topics.test(topic)).map(({ name }) => name));
+  }
+
+  /** The names that are masked in any topic. */
+  get all(): MaskedNames {
+    return new Set(this.#rules.map(({ name }) => name));
   }
 
   /** Whether a record may be copied between these topics: the target must mask every field that the source masks. */
@@ -84,6 +91,15 @@ export function maskTest(names: MaskedNames): (name: string) => boolean {
 /** Whether a string that is not valid JSON contains a masked field's name followed by `:` or `=`. */
 export const mentionsMasked = (text: string, isMasked: (name: string) => boolean): boolean =>
   text.matchAll(NAME_IN_TEXT).some(([, name]) => isMasked(name!));
+
+/** Cuts each message of a stack trace that names a masked field, from where it may begin to quote a record. */
+export function maskTrace(trace: string, isMasked: (name: string) => boolean): string {
+  const masked = (part: string): string => {
+    const found = part.matchAll(NAME_IN_TEXT).find(([, name]) => isMasked(name!));
+    return found === undefined ? part : part.slice(0, found.index).replace(/[{<[].*/s, '') + MASK;
+  };
+  return trace.split(TRACE_PARTS).map(masked).join('');
+}
 
 /**
  * Masks the matching fields of a JSON document at any depth. It also masks strings that contain such a field, such as

@@ -68,7 +68,9 @@ export class AuditLog {
       await note('succeeded');
       return result;
     } catch (error) {
-      await note('failed', (error as { code?: string }).code ?? 'UNEXPECTED');
+      // A message could quote a record or a secret.
+      const code = error instanceof ConsoleError ? `HTTP ${error.status}` : (error as { code?: string }).code;
+      await note('failed', code ?? 'UNEXPECTED');
       throw error;
     }
   }

@@ -7,8 +7,9 @@ import type {
   StreamsTasks,
   TopicPartition,
 } from '@skarab/client';
+import { nameOf } from '@skarab/client/internal';
 import type { GroupKind, GroupMember } from '../api/groups.ts';
-import { type Reading, type Readings, Unknown } from '../core/reading.ts';
+import { ifKnown, type Reading, type Readings, Unknown } from '../core/reading.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { readEach } from './console-error.ts';
 
@@ -54,10 +55,25 @@ export async function readCommits(
     }
     const found = shared(group.groupId);
     if (found instanceof Unknown) return found;
+    const failure = found.failures?.find(({ error }) => !error.code.startsWith('UNKNOWN_TOPIC'));
+    if (failure !== undefined)
+      return new Unknown(`cannot list its offset in ${nameOf(failure)}: ${failure.error.message}`, failure.error.code);
     return found.offsets.flatMap(({ topic, partition, startOffset: offset, lag }) =>
       offset === null ? [] : [{ topic, partition, offset, lag: lag ?? undefined }],
     );
   };
+}
+
+/** Resolves with a function that says whether a group is a share group that is known to start at the end of a log. */
+export async function readStartsAtEnd(
+  { admin }: ClusterView,
+  groups: readonly GroupListing[],
+): Promise<(group: GroupListing) => boolean> {
+  const queries = groups
+    .filter((group) => kindOf(group) === 'share')
+    .map(({ groupId: name }) => ({ type: 'GROUP' as const, name, configs: ['share.auto.offset.reset'] }));
+  const found = await readEach(admin.describeConfigs(queries), ({ name }) => name);
+  return ({ groupId }) => ifKnown(found(groupId))?.configs[0]?.value === 'latest';
 }
 
 function memberOf(

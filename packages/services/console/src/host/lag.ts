@@ -6,7 +6,14 @@ import { advanceGroup, finderOf, type GroupTrack, hasMembers, isRebalancing } fr
 import { advance, ageOf, type Position, type PositionTrack } from '../core/history/position-track.ts';
 import { ifKnown, type Reading, type Readings, Unknown } from '../core/reading.ts';
 import type { ClusterView } from './cluster-view.ts';
-import { type Commit, type Description, isConsuming, readCommits, readDescriptions } from './groups.ts';
+import {
+  type Commit,
+  type Description,
+  isConsuming,
+  readCommits,
+  readDescriptions,
+  readStartsAtEnd,
+} from './groups.ts';
 import { readEnds, readOffsets, readTopics } from './readings.ts';
 import { lookUpHeads } from './record-ages.ts';
 
@@ -92,12 +99,53 @@ function positionAt(place: Place, { topics, ends, timeMs }: Logs, starts: Readin
   if (committed === undefined && partition >= description.partitions.length) return null;
 
   const name = nameOf(place);
-  const [endOffset, offset] = [ends(name), committed ?? starts(name)];
+  const [endOffset, start] = [ends(name), starts(name)];
+  const offset = committed === undefined ? start : Math.max(committed, ifKnown(start) ?? 0);
   if (endOffset instanceof Unknown) return endOffset;
   if (offset instanceof Unknown) return offset;
   if (committed !== undefined && committed > endOffset)
     return new Unknown(`its offset ${committed} lies beyond the end of ${name}, so the log may have lost records`);
   return { topic, partition, topicId: description.topicId, committed, offset, endOffset, reportedLag, owner, timeMs };
+}
+
+/**
+ * Reads the log start offsets of the partitions in which a group has unread records or no commit. Resolves with a
+ * function that takes the group's index.
+ */
+async function readStarts(
+  view: ClusterView,
+  groups: readonly GroupFacts[],
+  places: readonly (readonly Place[])[],
+  { ends }: Logs,
+): Promise<(index: number) => Readings<number>> {
+  const unread = new Map<string, Place>();
+  for (const place of places.flat())
+    if ((place.offset ?? -1) < (ifKnown(ends(nameOf(place))) ?? -1)) unread.set(nameOf(place), place);
+  const starts = await readOffsets(view, [...unread.values()], 'earliest');
+
+  // Kafka Streams deletes records right after its commit. So only a commit that is read after the start proves a loss.
+  const isOvertaken = (place: Place): boolean =>
+    place.offset !== undefined && place.offset < (ifKnown(starts(nameOf(place))) ?? 0);
+  const suspects = new Set(groups.filter((_, index) => places[index]!.some(isOvertaken)).map(({ listing }) => listing));
+  const commitsOf = await readCommits(view, [...suspects]);
+  return (index) => {
+    const { listing } = groups[index]!;
+    if (!suspects.has(listing)) return starts;
+    const passed = new Set(
+      ifKnown(commitsOf(listing))
+        ?.filter((one) => !isOvertaken(one))
+        .map(nameOf),
+    );
+    return (name) => (passed.has(name) ? 0 : starts(name));
+  };
+}
+
+/** A group that starts at the end has no lag in the records that were there when the console first saw it. */
+function fromEnd(position: Position, before: Position | undefined): Position {
+  if (position.committed !== undefined) return position;
+  const isSeen = before?.topicId === position.topicId;
+  const offset = isSeen ? Math.min(before.offset, position.endOffset) : position.endOffset;
+  return { ...position, offset: Math.max(position.offset, offset) };
 }
 
 /**
@@ -113,15 +161,25 @@ export async function trackGroups(
 ): Promise<GroupTrack[]> {
   const { clock, history } = view;
   const places = groups.map((group) => placesOf(group, logs));
-  const uncommitted = places
-    .flat()
-    .filter((one) => one.offset === undefined && !(logs.ends(nameOf(one)) instanceof Unknown));
-  const starts = await readOffsets(view, uncommitted, 'earliest');
+  const uncommitted = groups.filter((_, index) => places[index]!.some(({ offset }) => offset === undefined));
+  const [startsOf, startsAtEnd] = await Promise.all([
+    readStarts(view, groups, places, logs),
+    readStartsAtEnd(
+      view,
+      uncommitted.map(({ listing }) => listing),
+    ),
+  ]);
 
   const drafts = await mapSliced(clock, groups, ({ listing, commits, description }, index) => {
+    const starts = startsOf(index);
     const readings = places[index]!.flatMap((place) => positionAt(place, logs, starts) ?? []);
     const earlier = finderOf(before.get(listing.groupId));
-    const tracks = readings.flatMap((one) => (one instanceof Unknown ? [] : advance(earlier(one), one)));
+    const tracks = readings.flatMap((one) => {
+      if (one instanceof Unknown) return [];
+      const last = earlier(one);
+      const position = startsAtEnd(listing) ? fromEnd(one, last) : one;
+      return advance(last, hasMembers(listing.state) ? position : { ...position, isEmpty: true });
+    });
     const gap = [commits, isConsuming(listing) && description, ...readings].find((one) => one instanceof Unknown);
     return { listing, tracks, gap };
   });

@@ -6,7 +6,7 @@ import { Buffer } from 'node:buffer';
 import type { ConsumerRecord } from '@skarab/client';
 import { type ProtoFiles, schemaHeader } from '@skarab/serde';
 import type { Decoders, Field, ShownRecord } from '../api/records.ts';
-import { isConnectConfig, redactConnectConfig } from '../core/connect-configs.ts';
+import { hasConnectTrace, isConnectConfig, redactConnectConfig } from '../core/connect-configs.ts';
 import { decodeField } from '../core/decoders/decoders.ts';
 import {
   beginningOf,
@@ -17,7 +17,8 @@ import {
   schemaIdOf,
   shortened,
 } from '../core/fields.ts';
-import { type MaskedNames, maskJson, maskTest, mentionsMasked } from '../core/masks.ts';
+import { unescaped } from '../core/json-text.ts';
+import { type MaskedNames, type Masks, maskJson, maskTest, mentionsMasked } from '../core/masks.ts';
 import type { FilterRecord } from '../filter/record-batch.ts';
 import { ConsoleError } from '../host/console-error.ts';
 import type { SchemaDecoder } from './schema-decoder.ts';
@@ -36,16 +37,25 @@ const namesSchema = (record: ConsumerRecord, bytes: Buffer | null, isKey: boolea
 export class RecordDecoder {
   readonly #schemas: SchemaDecoder;
   readonly #masks: MaskedNames;
+  readonly #allMasks: MaskedNames;
   readonly #chosen: Decoders;
   readonly #protoFiles: ProtoFiles | undefined;
   readonly #isMasked: (name: string) => boolean;
 
   /** @throws ConsoleError 403 if a decoder is chosen despite masks. It could show a masked field without its name. */
-  constructor(schemas: SchemaDecoder, masks: MaskedNames, chosen: Decoders, protoFiles: ProtoFiles | undefined) {
+  constructor(
+    schemas: SchemaDecoder,
+    rules: Masks,
+    topic: string,
+    chosen: Decoders,
+    protoFiles: ProtoFiles | undefined,
+  ) {
+    const masks = rules.of(topic);
     if (masks.size > 0 && (chosen.keyFormat ?? chosen.valueFormat) !== undefined)
       throw new ConsoleError(403, 'A topic with masked fields allows no choice of decoders.', 'Choose “Automatic”.');
     this.#schemas = schemas;
     this.#masks = masks;
+    this.#allMasks = rules.all;
     this.#chosen = chosen;
     this.#protoFiles = protoFiles;
     this.#isMasked = maskTest(masks);
@@ -91,7 +101,7 @@ export class RecordDecoder {
 
   header(name: string, bytes: Uint8Array | null): Field {
     const field = guessField(bytes && Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
-    return this.#isMasked(name) ? hidden(field, 'It is masked.') : this.#masked(field, false);
+    return this.#isMasked(name) ? hidden(field, 'It is masked.') : this.#masked(field, field.format === 'bytes');
   }
 
   /** Like `decode`, but also includes the raw bytes, unless they could reveal a masked field. */
@@ -109,8 +119,17 @@ export class RecordDecoder {
     };
   }
 
-  #hidesParts({ keyBytes, valueBytes }: ConsumerRecord): boolean {
-    return this.#masks.size > 0 || isConnectConfig(keyBytes, valueBytes);
+  #hidesParts(record: ConsumerRecord): boolean {
+    return this.#masks.size > 0 || isConnectConfig(record.keyBytes, record.valueBytes) || this.#quotesMasked(record);
+  }
+
+  /** Whether a record has a stack trace of Connect that names a field which is masked in any topic. */
+  #quotesMasked({ keyBytes, valueBytes }: ConsumerRecord): boolean {
+    return (
+      this.#allMasks.size > 0 &&
+      hasConnectTrace(keyBytes, valueBytes) &&
+      mentionsMasked(unescaped(valueBytes!.toString()), maskTest(this.#allMasks))
+    );
   }
 
   async #part(record: ConsumerRecord, part: Part): Promise<Field> {
@@ -127,6 +146,8 @@ export class RecordDecoder {
         ? this.#masked({ ...field, text: redactConnectConfig(field.text), note }, true)
         : hidden(field, note);
     }
+    if (part === 'value' && this.#quotesMasked(record))
+      return hidden(field, 'Its stack trace names a masked field. The page of the connector shows the rest.');
     if (part === 'key' && this.#masks.has('key')) return hidden(field, 'It is masked.');
     return this.#masked(field, part === 'value' || field.format === 'bytes' || field.note !== undefined);
   }

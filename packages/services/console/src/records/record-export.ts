@@ -6,7 +6,7 @@ import type { Range } from '../core/record-page.ts';
 import type { LogScanner } from './log-scanner.ts';
 import type { RecordDecoder } from './record-decoder.ts';
 import { RecordMatcher } from './record-matcher.ts';
-import { type SearchPlan, withCells } from './record-search.ts';
+import type { SearchPlan } from './record-search.ts';
 
 export const MAX_EXPORTED_RECORDS = 100_000;
 const MAX_EXPORTED_SIZE = 100 << 20;
@@ -57,7 +57,7 @@ export class RecordExport {
       for (const record of await this.#matcher.matchesIn(step, scanner.signal)) {
         this.#isFull = written.records >= limit || written.bytes >= MAX_EXPORTED_SIZE;
         if (this.#isFull) break;
-        const line = this.#format.line(withCells(await this.#decoder.decode(record), columns), columns);
+        const line = this.#format.line(await this.#decoder.decode(record), columns);
         written.records++;
         written.bytes += Buffer.byteLength(line);
         lines += line;

@@ -5,7 +5,7 @@
 import { ConcurrencyLimit, KafkaError } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
 import type { SearchProgress, ShownRecord, UnreadPartition } from '../api/records.ts';
-import { cellsOf } from '../core/columns.ts';
+import { cellText, valuesAt } from '../core/columns.ts';
 import { type Cursor, mergeByTimestamp, nextCursor, type Range, windowsBackwards } from '../core/record-page.ts';
 import type { LogScanner } from './log-scanner.ts';
 import type { Ranges } from './ranges.ts';
@@ -20,8 +20,8 @@ export interface SearchPlan extends Ranges, Filters {
   readonly columns: readonly string[];
 }
 
-export const withCells = (record: ShownRecord, columns: readonly string[]): ShownRecord =>
-  columns.length === 0 ? record : { ...record, cells: cellsOf(record, columns) };
+const withCells = (record: ShownRecord, columns: readonly string[]): ShownRecord =>
+  columns.length === 0 ? record : { ...record, cells: valuesAt(record, columns).map(cellText) };
 
 /**
  * How many partitions a search reads at once. This limits its memory, because each of these partitions holds fetched

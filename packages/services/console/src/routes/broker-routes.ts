@@ -8,6 +8,7 @@ import type { Config, Page } from '../api/common.ts';
 import { TIERED_ORDERS } from '../core/list-orders.ts';
 import { sumOf } from '../core/paging.ts';
 import { ifKnown, type Reading, Unknown } from '../core/reading.ts';
+import { silentBrokers } from '../health/brokers.ts';
 import { type ClusterView, onlinePartitions } from '../host/cluster-view.ts';
 import { ConsoleError, partialResults, unlessKafkaError } from '../host/console-error.ts';
 import { type Api, typed } from './api.ts';
@@ -20,7 +21,7 @@ export const configsOf = (entries: readonly ConfigEntry[]): Config[] =>
     .map(({ name, value, source }) => ({ name, value, source, isDefault: source === 'DEFAULT_CONFIG' }))
     .sort((a, b) => a.name.localeCompare(b.name));
 
-export async function describeBrokers(view: ClusterView): Promise<Omit<BrokerRow, 'disks'>[]> {
+export async function describeBrokers(view: ClusterView): Promise<Omit<BrokerRow, 'disks' | 'isSilent'>[]> {
   const { nodes } = await view.description();
   return nodes
     .map(({ nodeId, host, port, rack, isFenced }) => ({ id: nodeId, address: `${host}:${port}`, rack, isFenced }))
@@ -67,9 +68,9 @@ async function describeTieredTopics(view: ClusterView, names: readonly string[])
   ]);
 
   const rowOf = (topic: (typeof topics)[number]): TieredTopic => {
-    const partitions = onlinePartitions([topic]).map(nameOf);
-    const between = (from: typeof starts, to: typeof starts): number =>
-      partitions.reduce((sum, name) => sum + (from.has(name) && to.has(name) ? to.get(name)! - from.get(name)! : 0), 0);
+    const partitions = topic.partitions.map(({ partition }) => nameOf({ topic: topic.name, partition }));
+    const between = (from: typeof starts, to: typeof starts): number | undefined =>
+      sumOf(partitions.map((name) => (from.has(name) && to.has(name) ? to.get(name)! - from.get(name)! : undefined)));
     return {
       name: topic.name,
       remoteOffsets: between(starts, locals),
@@ -84,15 +85,20 @@ async function describeTieredTopics(view: ClusterView, names: readonly string[])
 export function brokerRoutes({ route }: Api): Route[] {
   return [
     route('GET /brokers', 'Describes the brokers and the quorum', { returns: typed<Brokers>() }, async ({ view }) => {
-      const [{ clusterId, authorizedOperations = [] }, brokers, disks, quorum] = await Promise.all([
+      const [{ clusterId, authorizedOperations = [] }, brokers, silent, disks, quorum] = await Promise.all([
         view.description(),
         describeBrokers(view),
+        describeBrokers(view).then((all) => silentBrokers(view, all)),
         unlessKafkaError(describeDisks(view)),
         unlessKafkaError(describeQuorum(view)),
       ]);
       return {
         clusterId,
-        brokers: brokers.map((broker) => ({ ...broker, disks: ifKnown(disks?.get(broker.id)) })),
+        brokers: brokers.map((broker) => ({
+          ...broker,
+          isSilent: silent.has(broker.id),
+          disks: ifKnown(disks?.get(broker.id)),
+        })),
         quorum,
         operations: authorizedOperations,
       };

@@ -13,6 +13,7 @@ import type { Page } from '../api/common.ts';
 import type { ConnectorDetails, ConnectorOffset, ConnectorRow, Plugin, PluginSetting } from '../api/services.ts';
 import { NEVER_SECRET } from '../core/connect-configs.ts';
 import { CONNECTOR_ORDERS } from '../core/list-orders.ts';
+import { maskTest, maskTrace } from '../core/masks.ts';
 import { paginate } from '../core/paging.ts';
 import { ConsoleError } from '../host/console-error.ts';
 import { segment } from '../host/rest-service.ts';
@@ -76,13 +77,21 @@ async function call<Result>(
   return (await cluster.connect.call<Result>(method, path, body)).content;
 }
 
-const stateOf = ({ state, worker_id, trace }: State) => ({ state, workerId: worker_id, trace: trace && redact(trace) });
-const rowOf = ({ name, type, connector, tasks }: Status): ConnectorRow => ({
-  name,
-  type,
-  ...stateOf(connector),
-  tasks: tasks.map((task) => ({ id: task.id, ...stateOf(task) })),
-});
+/** Connect's texts may quote records of any topic, so all masks apply to them. */
+function redactorOf({ cluster }: RequestContext): (text: string) => string {
+  const isMasked = maskTest(cluster.masks.all);
+  return (text) => maskTrace(redact(text), isMasked);
+}
+
+function rowOf(context: RequestContext, { name, type, connector, tasks }: Status): ConnectorRow {
+  const redacted = redactorOf(context);
+  const stateOf = ({ state, worker_id, trace }: State) => ({
+    state,
+    workerId: worker_id,
+    trace: trace && redacted(trace),
+  });
+  return { name, type, ...stateOf(connector), tasks: tasks.map((task) => ({ id: task.id, ...stateOf(task) })) };
+}
 
 function settingOf(
   definition: Definition,
@@ -105,7 +114,7 @@ function settingOf(
 
 export async function listConnectors(context: RequestContext): Promise<ConnectorRow[]> {
   const all = await call<Record<string, { status: Status }>>(context, 'GET', '/connectors?expand=status');
-  return Object.values(all).map(({ status }) => rowOf(status));
+  return Object.values(all).map(({ status }) => rowOf(context, status));
 }
 
 const fetchDefinitions = (context: RequestContext, plugin = '') =>
@@ -209,7 +218,7 @@ export function connectorRoutes({ route }: Api): Route[] {
           withoutSecrets(context, config),
           topicsOf(context, status.name, config),
         ]);
-        return { ...rowOf(status), config: shown, topics, group: groupOf(status.name, config) };
+        return { ...rowOf(context, status), config: shown, topics, group: groupOf(status.name, config) };
       },
     ),
     route(
@@ -222,7 +231,8 @@ export function connectorRoutes({ route }: Api): Route[] {
           'GET',
           `${pathOf(context)}/offsets`,
         );
-        const textOf = (json: unknown): string => redact(JSON.stringify(json));
+        const redacted = redactorOf(context);
+        const textOf = (json: unknown): string => redacted(JSON.stringify(json));
         return {
           offsets: offsets.map(({ partition, offset }) => ({ partition: textOf(partition), offset: textOf(offset) })),
         };

@@ -6,14 +6,15 @@ import type { Route } from '@skarab/http';
 import { COUNT, integer, maybe, object, orDigits, type QueryOf } from '@skarab/http/api';
 import * as v from 'valibot';
 import type { Page } from '../api/common.ts';
-import type { GroupDetails, GroupOffset, GroupRow, ResetRow } from '../api/groups.ts';
+import type { GroupDetails, GroupOffset, GroupRow, ResetPreview, ResetRow } from '../api/groups.ts';
+import { counted } from '../core/health/wording.ts';
 import { timeLagOf } from '../core/history/group-status.ts';
 import { type GroupTrack, hasMembers } from '../core/history/group-track.ts';
 import type { OffsetHistory } from '../core/history/offset-history.ts';
 import { ageOf } from '../core/history/position-track.ts';
 import { GROUP_ORDERS } from '../core/list-orders.ts';
 import { ifKnown, Unknown } from '../core/reading.ts';
-import type { ClusterView } from '../host/cluster-view.ts';
+import { type ClusterView, onlinePartitions } from '../host/cluster-view.ts';
 import { ConsoleError } from '../host/console-error.ts';
 import { type Commit, kindOf, readCommits, readDescriptions } from '../host/groups.ts';
 import { type GroupFacts, readGroups, readLogs, topicsOf, trackGroups } from '../host/lag.ts';
@@ -100,6 +101,15 @@ async function groupsOf(view: ClusterView, topic: string): Promise<GroupListing[
   return (await allGroups(view)).filter(mayRead).map(({ listing }) => listing);
 }
 
+/** Says why a topic may have more readers than `groupsOf` lists. */
+async function hiddenReaders(view: ClusterView): Promise<string | undefined> {
+  if (!(await view.hasPermission('DESCRIBE'))) return 'Groups that your ACLs hide may also read this topic.';
+  const { length } = (await allGroups(view)).filter(({ commits }) => commits instanceof Unknown && commits.isForbidden);
+  return length === 0
+    ? undefined
+    : `Your ACLs hide the offsets of ${counted(length, 'group')}, which may also read this topic.`;
+}
+
 /**
  * Finds the request's group in the group listing, which is the only source of its type.
  *
@@ -144,7 +154,7 @@ async function requirePreviewed(view: ClusterView, group: GroupListing, rows: re
 async function preview(
   context: RequestContext,
   { to, at, topic, partition }: QueryOf<typeof RESET>,
-): Promise<ResetRow[]> {
+): Promise<ResetPreview> {
   const { view } = context;
   if (at === undefined && to !== 'earliest' && to !== 'latest')
     throw new ConsoleError(400, `A reset by ${to} needs a value.`);
@@ -156,11 +166,13 @@ async function preview(
       ? await view.describe(positions.map((one) => one.topic))
       : [await view.admin.describeTopics(topic)];
 
-  const places = topics
+  const chosen = topics
     .flatMap(({ name, partitions }) => partitions.map((one) => ({ topic: name, partition: one.partition })))
     .filter(
       (place) => place.partition === (partition ?? place.partition) && (to !== 'shift' || current.has(nameOf(place))),
     );
+  const online = new Set(onlinePartitions(topics).map(nameOf));
+  const places = chosen.filter((place) => online.has(nameOf(place)));
   const listed = async (spec: OffsetSpec) =>
     (await view.admin.listOffsets(places.map((place) => ({ ...place, at: spec })))).map(({ offset }) => offset);
 
@@ -170,11 +182,12 @@ async function preview(
     to === 'time' ? listed(new Date(Math.max(0, at!))) : [],
   ]);
   const ids = new Map(topics.map(({ name, topicId }) => [name, topicId]));
-  return places.map((place, index) => {
+  const rows = places.map((place, index) => {
     const [from, start, end, time = -1] = [current.get(nameOf(place)), starts[index]!, ends[index]!, times[index]];
     const wanted = { earliest: start, latest: end, time: time < 0 ? end : time, offset: at!, shift: from! + at! }[to];
     return { ...place, topicId: ids.get(place.topic), from, to: Math.min(end, Math.max(start, wanted)) };
   });
+  return { rows, offline: chosen.map(nameOf).filter((name) => !online.has(name)) };
 }
 
 /** The audit log gets the former offsets, from which a reset can restore them. */
@@ -211,7 +224,8 @@ export function groupRoutes({ route }: Api): Route[] {
             )
           ).map(({ row }) => row);
         const loadColumn = (names: readonly string[], column: string) => surveyedRows(view, names, column);
-        return loadPage({ names: [...byName.keys()], orders: GROUP_ORDERS, load, loadColumn }, query);
+        const page = await loadPage({ names: [...byName.keys()], orders: GROUP_ORDERS, load, loadColumn }, query);
+        return { ...page, warning: query.topic === undefined ? undefined : await hiddenReaders(view) };
       },
     ),
     route('GET /groups/:group', 'Describes a group', { returns: typed<GroupDetails>() }, async (context) => {
@@ -231,10 +245,8 @@ export function groupRoutes({ route }: Api): Route[] {
     route(
       'GET /groups/:group/reset-preview',
       'Shows what a reset would do',
-      { query: RESET, returns: typed<{ rows: ResetRow[] }>() },
-      async (context, { query }) => ({
-        rows: await preview(context, query),
-      }),
+      { query: RESET, returns: typed<ResetPreview>() },
+      (context, { query }) => preview(context, query),
     ),
     route('PUT /groups/:group/offsets', 'Resets the offsets of a group', { body: ROWS }, async (context, { body }) => {
       const [group, { rows }] = [await findGroup(context), await body()];

@@ -5,17 +5,17 @@ import type { Disk } from '../api/cluster.ts';
 import type { Activity, CheckName, CheckResult } from '../api/health.ts';
 import { CONNECT_CAUSE, connectorFindings } from '../core/health/connector-rules.ts';
 import { buildCheckResult } from '../core/health/findings.ts';
-import { brokerFindings, diskFindings, downDiskFindings, quorumFindings } from '../core/health/node-rules.ts';
+import { diskFindings, downDiskFindings, quorumFindings } from '../core/health/node-rules.ts';
 import { counted } from '../core/health/wording.ts';
 import { ifKnown, Unknown } from '../core/reading.ts';
 import { describeActivity } from '../health/activity.ts';
+import { checkBrokers } from '../health/brokers.ts';
 import { checkGroups } from '../health/groups.ts';
 import { checkPartitions } from '../health/partitions.ts';
 import { checkTransactions } from '../health/transactions.ts';
 import { checkVisibility } from '../health/visibility.ts';
 import type { ClusterView } from '../host/cluster-view.ts';
 import { ConsoleError, toConsoleError } from '../host/console-error.ts';
-import { allTopics } from '../host/survey.ts';
 import { type Api, type RequestContext, typed } from './api.ts';
 import { describeBrokers, describeDisks, describeQuorum } from './broker-routes.ts';
 import { listConnectors } from './connector-routes.ts';
@@ -35,12 +35,7 @@ const serviceFailure =
 const lastDisks = new WeakMap<ClusterView, Map<number, readonly Disk[]>>();
 
 const CHECKS: Record<CheckName, (context: RequestContext) => Promise<CheckResult>> = {
-  async brokers({ view }) {
-    const [brokers, { described }] = await Promise.all([describeBrokers(view), allTopics(view)]);
-    const holders = new Set(described.flatMap(({ partitions }) => partitions.flatMap(({ replicas }) => replicas)));
-    const [down, up] = [brokerFindings(brokers, holders), brokers.filter(({ isFenced }) => !isFenced).length];
-    return buildCheckResult(down.length === 0 ? counted(up, 'broker') : `${up} of ${up + down.length} up`, down);
-  },
+  brokers: async ({ view }) => checkBrokers(view, await describeBrokers(view)),
   async quorum({ view }) {
     const quorum = await describeQuorum(view).catch(async (error: unknown) => {
       if (!(error instanceof KafkaError && error.retriable)) throw error;

@@ -61,7 +61,7 @@ export function decoderOf({ cluster, view, param }: RequestContext, chosen: Deco
   for (const message of [chosen.keyFormat, chosen.valueFormat].map((choice) => choice?.split(':')[1]))
     if (message !== undefined && !protoFiles?.messages.includes(message))
       throw new ConsoleError(400, `The console knows no message ${message}.`, 'Add its file to protobuf.directory.');
-  return new RecordDecoder(new SchemaDecoder(registry, view.clock), masks.of(param('topic')), chosen, protoFiles);
+  return new RecordDecoder(new SchemaDecoder(registry, view.clock), masks, param('topic'), chosen, protoFiles);
 }
 
 /**

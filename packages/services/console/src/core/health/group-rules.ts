@@ -1,11 +1,15 @@
 /** The health rules for groups. They put `judgeGroup`'s verdict into words. */
 import type { Judgement } from '../history/group-status.ts';
 import type { GroupTrack } from '../history/group-track.ts';
+import { lostIn } from '../history/position-track.ts';
 import { CONNECT_CAUSE } from './connector-rules.ts';
 import { connectorCause, type Finding, transactionCause, unknownFinding } from './findings.ts';
 import { counted, durationText, listText } from './wording.ts';
 
 type Wording = Pick<Finding, 'severity' | 'text' | 'plural' | 'nextStep'> & Partial<Finding>;
+
+const UNREAD =
+  ' The console could not read these offsets, which needs the READ permission. They may all be of aborted transactions.';
 
 function outlookOf({ progress, catchUpMs }: Judgement['status']): string {
   if (catchUpMs !== undefined) return ` It will catch up in about ${durationText(catchUpMs)}.`;
@@ -25,11 +29,13 @@ function describeLag(group: GroupTrack, { status, late }: Judgement): Wording | 
   if (stuckMs !== undefined)
     return {
       severity: 'critical',
-      text: `${name} is stuck at offset ${offset} of ${place}. It has not moved there for ${durationText(stuckMs)}, and is ${behind}.`,
+      text: `${name} is stuck at offset ${committed ?? offset} of ${place}. It has not moved there for ${durationText(stuckMs)}, and is ${behind}.`,
       plural: 'groups are stuck',
       nextStep:
         "Look at that record, and at the consumer's log. If the consumer cannot process the record, stop the group and move its offset past it.",
-      link: { to: 'topic', name: topic, at: { partition, offset } },
+      ...(lostIn(position) > 0
+        ? { nextStep: "The record at that offset has been deleted. Look at the consumer's log, and restart it." }
+        : { link: { to: 'topic', name: topic, at: { partition, offset } } }),
     };
 
   if (status.progress === 'stopped')
@@ -68,6 +74,23 @@ function describeLag(group: GroupTrack, { status, late }: Judgement): Wording | 
   };
 }
 
+function describeLoss(
+  { groupId, positions, abandoned, activeMs }: GroupTrack,
+  { status }: Judgement,
+): Wording | undefined {
+  if (status.lostCount === undefined) return undefined;
+  const places = positions.filter((one) => lostIn(one) > 0 && !abandoned?.includes(one.topic));
+  const where = listText(places.map(({ topic, partition }) => `${topic}-${partition}`));
+  return {
+    // A single offset may have been a transaction marker.
+    severity: activeMs !== undefined && places.some((one) => lostIn(one) > 1) ? 'warning' : 'notice',
+    text: `The group ${groupId} has missed about ${counted(status.lostCount, 'record')} of ${where}. They were deleted before it had committed past them.`,
+    plural: 'groups have missed records that were deleted',
+    nextStep:
+      'Restore them from their source if it needs them, and check the retention. Its next commit or a reset of its offsets ends this report.',
+  };
+}
+
 /** A transaction that blocks a group starts at the group's offset, or after the marker at that offset. */
 function causesOf({ groupId }: GroupTrack, { late }: Judgement): string[] {
   const connector = /^connect-(.+)/.exec(groupId)?.[1];
@@ -85,19 +108,28 @@ export function groupFindings(group: GroupTrack, judgement: Judgement): Finding[
   const findings: Finding[] = [];
 
   const lag = describeLag(group, judgement);
+  const loss = describeLoss(group, judgement);
+  if (loss !== undefined) findings.push({ subject, link, ...loss });
   if (rebalancingMs !== undefined)
     findings.push({
       severity: 'warning',
       subject,
       text: `The group ${subject} has been rebalancing for ${durationText(rebalancingMs)}.`,
       plural: 'groups keep rebalancing',
-      nextStep: 'Look for a consumer that keeps restarting, or that takes longer than max.poll.interval.ms to poll.',
+      nextStep:
+        'Look for a consumer that has died or keeps restarting, or that takes longer than max.poll.interval.ms to poll.',
       link,
       ids: [`rebalance:${subject}`],
     });
   if (lag !== undefined) {
     const causes = [...causesOf(group, judgement), ...(rebalancingMs === undefined ? [] : [`rebalance:${subject}`])];
-    findings.push({ subject, link, causes, ...lag });
+    findings.push({
+      subject,
+      link,
+      causes,
+      ...lag,
+      nextStep: lag.nextStep + (judgement.late!.position.head.isFetched ? '' : UNREAD),
+    });
   }
   const left = new Set(
     group.positions.filter((one) => one.lag > 0 && group.abandoned?.includes(one.topic)).map(({ topic }) => topic),

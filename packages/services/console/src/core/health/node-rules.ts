@@ -29,6 +29,17 @@ export function brokerFindings(
   }));
 }
 
+/** Reports a broker that Kafka lists as active. Without a quorum of controllers, a dead one is never fenced. */
+export const silentBrokerFinding = ({ id, address }: Pick<BrokerRow, 'id' | 'address'>, reason: string): Finding => ({
+  severity: 'critical',
+  subject: String(id),
+  text: `Broker ${id} at ${address} does not respond, but has not been fenced: ${reason}`,
+  plural: 'brokers do not respond',
+  nextStep: 'Start it if it is down. If it runs, check the network and its advertised.listeners.',
+  link,
+  ids: [brokerCause(id)],
+});
+
 export function quorumFindings(quorum: Reading<Quorum>): Finding[] {
   if (quorum instanceof Unknown)
     return [

@@ -2,10 +2,12 @@
 import type { GroupStatus, Progress, TimeLag } from '../../api/groups.ts';
 import { Unknown } from '../reading.ts';
 import { type GroupTrack, hasMembers, lagOf } from './group-track.ts';
-import { type Age, ageOf, isPrecise, mayBeMarker, type PositionTrack } from './position-track.ts';
+import { type Age, ageOf, isPrecise, lostIn, mayBeMarker, type PositionTrack } from './position-track.ts';
 
 /** A lag that changes by less than this share of the consumed records counts as steady. */
 const STEADY = 0.05;
+/** A single rebalance waits for a member that was killed until its session ends, which takes 45 seconds by default. */
+const MIN_REBALANCE_MS = 60_000;
 
 /** The changes per second in the last minute. They are undefined until there are enough samples. */
 export interface GroupRates {
@@ -43,9 +45,14 @@ export function timeLagOf(age: Age, warningMs: number): TimeLag {
   return age.maxMs <= warningMs ? { lagMs: age.maxMs, lagBound: 'at-most' } : { lagMs: undefined };
 }
 
-/** Returns for how long the group has not moved in a partition with unread records, if that is too long. */
-function stuckMsOf({ stalledSinceMs, timeMs }: PositionTrack, warningMs: number): number | undefined {
-  return stalledSinceMs !== undefined && timeMs - stalledSinceMs > warningMs ? timeMs - stalledSinceMs : undefined;
+/**
+ * Returns for how long the group has not moved in a partition with unread records, if that is too long. Members that
+ * have just started, as those of a batch job, are not to blame for the time before.
+ */
+function stuckMsOf(position: PositionTrack, warningMs: number): number | undefined {
+  const { timeMs, stalledSinceMs = timeMs, isEmpty, emptyMs } = position;
+  const stuckMs = timeMs - stalledSinceMs - (isEmpty ? 0 : emptyMs);
+  return stuckMs > warningMs ? stuckMs : undefined;
 }
 
 function trendOf({ consumed, lag }: GroupRates): Progress {
@@ -102,11 +109,13 @@ export function judgeGroup(group: GroupTrack, rates: GroupRates, warningMs: numb
       recordsPerSecond: lag === undefined ? undefined : rates.consumed,
       catchUpMs: progress === 'catching-up' && lag !== undefined ? (1000 * lag) / -rates.lag! : undefined,
       stuckMs: late?.stuckMs,
+      lostCount: aged.reduce((sum, { position }) => sum + lostIn(position), 0) || undefined,
       unknownReason: unknown?.reason,
     },
     late,
     stuck,
     unknown,
-    rebalancingMs: timeMs - rebalancingSinceMs > warningMs ? timeMs - rebalancingSinceMs : undefined,
+    rebalancingMs:
+      timeMs - rebalancingSinceMs > Math.max(warningMs, MIN_REBALANCE_MS) ? timeMs - rebalancingSinceMs : undefined,
   };
 }

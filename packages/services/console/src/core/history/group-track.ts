@@ -61,7 +61,8 @@ export function advanceGroup(before: GroupTrack | undefined, sample: GroupSample
   let moved = 0;
   for (const position of positions) {
     const last = earlier(position);
-    if (last?.committed !== undefined && continues(last, position)) moved += position.offset - last.offset;
+    if (last?.committed !== undefined && continues(last, position))
+      moved += Math.max(0, (position.committed ?? 0) - last.committed);
   }
 
   const isRecent = before !== undefined && timeMs - before.timeMs <= MAX_GAP_MS;

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
 import { seeds } from '../../../../../../tests/harness/seeds.ts';
+import { groupFindings } from '../health/group-rules.ts';
 import { Unknown } from '../reading.ts';
 import { advanceGroup, type GroupTrack } from './group-track.ts';
 import { OffsetHistory } from './offset-history.ts';
@@ -72,6 +73,15 @@ test('a group is not stuck after a quiet time, before a possible marker, or in a
   assert.equal(watch(600, (s) => positionOf(s, 5, 100, s < 590 ? 'a' : 'b')).progress, 'unknown');
 });
 
+test('only the time with members counts as stuck, for a batch job and for a consumer that keeps crashing', () => {
+  const stuckMs = (seconds: number, isEmpty: (seconds: number) => boolean) =>
+    watch(seconds, (s) => ({ ...positionOf(s, 5, 100), isEmpty: isEmpty(s) })).stuckMs;
+  assert.deepEqual(
+    [stuckMs(660, (s) => s < 600), stuckMs(670, (s) => s < 600), stuckMs(290, (s) => s % 30 === 0)],
+    [undefined, 70_000, 100_000],
+  );
+});
+
 test('a partition that stands still is stuck, unless its consumer is busy with an old backlog in another one', () => {
   const progressWith = (otherOwner: string, otherLag: number) => {
     let group: GroupTrack | undefined;
@@ -87,6 +97,32 @@ test('a partition that stands still is stuck, unless its consumer is busy with a
     [progressWith('a', 1000), progressWith('b', 1000), progressWith('a', 5)],
     ['behind', 'stuck', 'stuck'],
   );
+});
+
+test('a group keeps rebalancing if no sample has seen it stable for longer than one session timeout', () => {
+  const findingsAfter = (seconds: number, stateAt: (seconds: number) => string, step = 10) => {
+    let group: GroupTrack | undefined;
+    for (let s = 0; s <= seconds; s += step) {
+      const positions = [advance(group?.positions[0], positionOf(s, 5, 100))];
+      const { timeMs } = positions[0]!;
+      group = advanceGroup(group, { groupId: 'g', state: stateAt(s), timeMs, positions, gap: undefined });
+    }
+    return groupFindings(group!, new OffsetHistory(1000).judge(group!));
+  };
+  const [rebalance, lag] = findingsAfter(70, (s) => (s % 20 === 0 ? 'PreparingRebalance' : 'CompletingRebalance'));
+  assert.match(rebalance!.text, /^The group g has been rebalancing for /);
+  assert.ok(lag!.causes!.includes(rebalance!.ids![0]!));
+  assert.match(lag!.nextStep, /needs the READ permission/);
+
+  for (const findings of [
+    findingsAfter(50, () => 'Reconciling'),
+    findingsAfter(90, (s) => (s === 40 ? 'Stable' : 'Reconciling')),
+    findingsAfter(600, () => 'Reconciling', 600),
+  ])
+    assert.deepEqual(
+      findings.map(({ plural }) => plural),
+      ['groups are stuck'],
+    );
 });
 
 test('a failed sample makes the lag and the rates unknown, and not zero', () => {

@@ -14,13 +14,15 @@ export interface Position {
   readonly topicId: string;
   /** Undefined if the partition is assigned to the group, but has no commit yet. */
   readonly committed: number | undefined;
-  /** The committed offset, or else the log start offset. */
+  /** Where the group goes on: at the committed offset, but not before the start of the log. */
   readonly offset: number;
   readonly endOffset: number;
   /** The lag that Kafka reports for a share group. */
   readonly reportedLag?: number | undefined;
   /** The member to which the partition is assigned. */
   readonly owner?: string | undefined;
+  /** Whether the group has no members. */
+  readonly isEmpty?: boolean | undefined;
   readonly timeMs: number;
 }
 
@@ -42,6 +44,8 @@ export interface PositionTrack extends Position {
   readonly head: Head;
   /** Since when records have been waiting without a new commit. */
   readonly stalledSinceMs: number | undefined;
+  /** For how much of that time the group may have had no members. */
+  readonly emptyMs: number;
   /** The group has read all records that had arrived by this time. */
   readonly reachedMs: number;
   readonly markOffset: number;
@@ -69,6 +73,9 @@ export const continues = (before: Position | undefined, now: Position): boolean 
   now.endOffset >= before.endOffset &&
   now.timeMs >= before.timeMs;
 
+/** The number of offsets that were deleted before the group had committed past them. */
+export const lostIn = ({ offset, committed = offset }: Position): number => offset - committed;
+
 export const nextOffset = ({ offset, head }: Pick<PositionTrack, 'offset' | 'head'>): number =>
   Math.max(offset, head.emptyUntil);
 
@@ -80,7 +87,7 @@ export const mayBeMarker = ({ lag, head }: Pick<PositionTrack, 'lag' | 'head'>):
 
 /** Adds a measurement to a track. `learned` is the head after a lookup of the first unread record. */
 export function advance(before: PositionTrack | undefined, now: Position, learned?: Head): PositionTrack {
-  const { topic, partition, topicId, committed, offset, endOffset, reportedLag, owner, timeMs } = now;
+  const { topic, partition, topicId, committed, offset, endOffset, reportedLag, owner, isEmpty, timeMs } = now;
   const last = continues(before, now) ? before : undefined;
   const head = learned ?? (last?.offset === offset ? last.head : NOTHING_KNOWN);
   const next = nextOffset({ offset, head });
@@ -91,6 +98,8 @@ export function advance(before: PositionTrack | undefined, now: Position, learne
   const earlierStallMs = last?.committed === committed ? last?.stalledSinceMs : undefined;
   const stalledSinceMs =
     lag === 0 || mayBeMarker({ lag, head }) ? undefined : (earlierStallMs ?? (isWaiting ? timeMs : undefined));
+  const isStillStalled = last !== undefined && earlierStallMs !== undefined;
+  const emptyMs = isStillStalled ? last.emptyMs + (last.isEmpty || isEmpty ? timeMs - last.timeMs : 0) : 0;
 
   const keepsMark = lag > 0 && last !== undefined && next < last.markOffset;
   const reachedMs = lag === 0 ? timeMs : keepsMark ? last.reachedMs : (last?.markMs ?? Number.NEGATIVE_INFINITY);
@@ -104,10 +113,12 @@ export function advance(before: PositionTrack | undefined, now: Position, learne
     endOffset,
     reportedLag,
     owner,
+    isEmpty,
     timeMs,
     lag,
     head,
     stalledSinceMs,
+    emptyMs,
     reachedMs,
     markOffset,
     markMs,
