@@ -51,10 +51,10 @@ const changesTo = ({ quotas }: QuotaRow, values: Values) =>
     ...Object.fromEntries(QUOTAS.map(({ name }) => [name, numberOf(values[name])])),
   });
 
-/** Saves the quotas from the form. An existing quota is removed if its form field is empty. */
+/** Sends only the quotas that the difference shows. An existing quota is removed if its form field is empty. */
 async function save(row: QuotaRow, values: Values): Promise<string> {
-  const changed = QUOTAS.filter(({ name }) => values[name] || name in row.quotas);
-  if (changed.length === 0) throw new Error('Give at least one limit.');
+  const changed = QUOTAS.filter(({ name }) => numberOf(values[name]) !== row.quotas[name]);
+  if (changed.length === 0) throw new Error('Give or change at least one limit.');
   const quotas = Object.fromEntries(changed.map(({ name }) => [name, numberOf(values[name]) ?? null]));
   await request('PUT', urlOf(['quotas']), { entity: row.entity, quotas });
   return `Changed the quotas of ${entityText(row)}.`;

@@ -97,7 +97,7 @@ export interface GroupOffset extends TimeLag {
 
 /**
  * The query of `GET C/groups/GROUP/reset-preview`, which returns a `ResetPreview`. `PUT C/groups/GROUP/offsets`
- * takes its `{ rows }`, and fails with 409 if a `topicId` or a `from` is no longer true.
+ * takes that preview, and fails with 409 if a `topicId` or a `from` is no longer true.
  */
 export interface ResetQuery {
   /** Where to move the offsets. `time`, `offset` and `shift` take their value from `at`. */

@@ -29,6 +29,7 @@ const RESET = {
   partition: v.optional(orDigits(COUNT)),
 };
 const ROWS = object({
+  offline: maybe(v.array(v.string())),
   rows: v.array(
     object({ topic: v.string(), topicId: maybe(v.string()), partition: COUNT, from: maybe(COUNT), to: COUNT }),
   ),
