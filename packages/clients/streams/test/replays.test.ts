@@ -5,6 +5,7 @@ import { type Random, seededRandom } from '@skarab/base';
 import { text } from '@skarab/client';
 import { withTimestamp } from '../src/core/formats/fields.ts';
 import type { ByteStore } from '../src/core/state/byte-store.ts';
+import { sortTimeOf } from '../src/core/task/sort-times.ts';
 import type { TaskOffset } from '../src/core/task/task-ports.ts';
 import type { Stream, Table, Topology } from '../src/index.ts';
 import { RandomRun } from './model/random-run.ts';
@@ -319,6 +320,22 @@ test('lets a record from the future wait for no table, and hold back no record o
   assert.deepEqual(
     host.events.map(({ type }) => type),
     ['future-timestamp'],
+  );
+});
+
+test('gives a record from the future the sort time of its predecessor', () => {
+  const host = new Host(
+    built((app) => {
+      const counts = countByValue(app);
+      app.stream(a).leftJoin(counts, String);
+    }),
+  );
+  host.results = () => [];
+  host.add('b', ['k', 'x', 5], ['k', 'x', 1_800_000], ['k', 'x', 6]);
+  host.run(1000);
+  assert.deepEqual(
+    host.sent.map((record) => sortTimeOf(record as never)),
+    [5, 5, 6],
   );
 });
 

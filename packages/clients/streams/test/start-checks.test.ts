@@ -31,6 +31,16 @@ for (const groupProtocol of ['streams', 'classic'] as const)
     assert.deepEqual(warningsOf(member), ['OFFSETS_LOST']);
   });
 
+test('does not count a repartition topic again after only the offsets of the inputs were restored', async (t) => {
+  const { broker, admin, start } = await afterFirstRun(t, { groupProtocol: 'classic' });
+  const { name } = (await admin.listTopics()).find((topic) => topic.name.endsWith('-repartition'))!;
+  // A member that is killed has not purged the topic.
+  await broker.produce(name, { key: 'a', value: 'a' });
+  await admin.deleteGroups('app');
+  await admin.alterGroupOffsets('app', { topic: 'lines', partition: 0, offset: 1 });
+  await assert.rejects(start(), { code: 'OFFSETS_LOST', message: /no offsets for app-.*-repartition/ });
+});
+
 test('tells an input whose offsets were deleted from one that is new in the topology', async (t) => {
   const { broker, admin, start, untilLatest } = await sceneOf(t, { a: 1, b: 1, out: 1 });
   const run = (...names: string[]) => {

@@ -108,6 +108,7 @@ export class StartChecks {
     for (const subtopology of plan.subtopologies) {
       this.#checkStamps(subtopology, offsets);
       for (const topic of subtopology.sourceTopics) await this.#checkOffsets(subtopology, topic, offsets);
+      await this.#checkRepartitions(subtopology, offsets);
     }
   }
 
@@ -169,8 +170,7 @@ export class StartChecks {
     topic: string,
     offsets: readonly GroupOffset[],
   ): Promise<void> {
-    const { plan, topics, inputs, group, telemetry } = this.#dependencies;
-    const signal = this.#signal;
+    const { plan } = this.#dependencies;
     if (offsets.some((one) => one.topic === topic)) return;
 
     // A task commits all its inputs together, so the stamp of one shows that the others had offsets, too.
@@ -184,6 +184,21 @@ export class StartChecks {
       .filter(([, feeding]) => feeding.includes(topic))
       .filter(([, feeding]) => hadOffsets || !others.some((name) => feeding.includes(name) || !current.includes(name)))
       .map(([name]) => name);
+    await this.#checkUnread(topic, changelogs);
+  }
+
+  /** After all offsets were lost, a user may have set only those of the inputs. Such offsets have no metadata. */
+  async #checkRepartitions(subtopology: Subtopology, offsets: readonly GroupOffset[]): Promise<void> {
+    if (offsets.length === 0 || offsets.some(({ metadata }) => metadata !== '')) return;
+    for (const topic of inputsOf(subtopology))
+      if (this.#isRepartition(topic) && !offsets.some((one) => one.topic === topic))
+        await this.#checkUnread(topic, this.stamps.changelogsOf(subtopology.id));
+  }
+
+  /** Fails if a topic without offsets has records, and the changelogs that it feeds have state. */
+  async #checkUnread(topic: string, changelogs: readonly string[]): Promise<void> {
+    const { topics, inputs, group, telemetry } = this.#dependencies;
+    const signal = this.#signal;
     if (changelogs.length === 0) return;
 
     const described = await topics.describeAll([topic, ...changelogs]);

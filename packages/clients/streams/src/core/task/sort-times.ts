@@ -35,7 +35,7 @@ export function sortingPorts(ports: TaskPorts, topics: readonly string[], contex
       const context = contextOf();
       const highest = context.time(`${topic}#sent`);
       // One record from the future must not delay all records after it.
-      const timeMs = timestamp > context.nowMs + MAX_STEP_MS ? Math.floor(context.nowMs) : timestamp;
+      const timeMs = timestamp > context.nowMs + MAX_STEP_MS ? 0 : timestamp;
       highest.ms = Math.max(highest.ms, timeMs);
       const header = { key: HEADER, value: withTimestamp(NO_BYTES, highest.ms) };
       return ports.send({ ...record, headers: [...headers, header] });

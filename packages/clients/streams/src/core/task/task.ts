@@ -136,10 +136,14 @@ export class Task {
     return this.#last.input.barrier.inputs.find((input) => input.topic === topic)?.offset ?? -1;
   }
 
-  /** The stream times and watermarks of the steps that use event time. Each is -1 until it is known. */
+  /**
+   * The stream times and watermarks of the steps that use event time, and of the repartition topics. Each is -1 until
+   * it is known.
+   */
   get eventTimes(): readonly Pick<EventTime, 'ms' | 'watermarkMs'>[] {
     // A writer's time knows nothing of the idle rule, which only the readers of its topic can apply.
-    return this.#times.filter((time) => !this.#held.some((held) => held.time === time));
+    const own = this.#times.filter((time) => !this.#held.some((held) => held.time === time));
+    return [...own, ...this.#inputs.queues.map(({ upstream }) => ({ ms: -1, watermarkMs: upstream?.ms ?? -1 }))];
   }
 
   /**
