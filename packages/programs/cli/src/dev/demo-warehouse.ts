@@ -1,7 +1,7 @@
 /** The demo's warehouse: an HTTP endpoint, and the sink connector that sends it the shop's orders. */
 import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { silentLogger } from '@skarab/base';
+import { HttpServer, text } from '@skarab/http';
 
 const PLUGIN = 'io.aiven.kafka.connect.http.HttpSinkConnector';
 const STRINGS = 'org.apache.kafka.connect.storage.StringConverter';
@@ -11,8 +11,8 @@ const REJECTED_EVERY = 250;
 async function put(url: string, body: object): Promise<void> {
   const headers = { 'content-type': 'application/json' };
   const response = await fetch(url, { method: 'PUT', headers, body: JSON.stringify(body) });
-  const text = await response.text();
-  if (!response.ok) throw new Error(`Connect has rejected PUT ${url}: ${text}`);
+  const reason = await response.text();
+  if (!response.ok) throw new Error(`Connect has rejected PUT ${url}: ${reason}`);
 }
 
 /**
@@ -27,18 +27,16 @@ export async function connectWarehouse(
   signal: AbortSignal,
 ): Promise<void> {
   let count = 0;
-  const server = createServer((request, response) => {
-    request.resume();
-    if (++count % REJECTED_EVERY === 0) response.writeHead(422).end('The product is out of stock');
-    else response.writeHead(204).end();
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const handle = () => (++count % REJECTED_EVERY === 0 ? text(422, 'The product is out of stock') : text(200, ''));
+  const routes = [{ method: 'POST', path: '/orders', handle }];
+  const server = new HttpServer({ host: '127.0.0.1', port: 0, routes, logger: silentLogger });
+  await server.start();
 
   const url = `${connectUrl}/connectors/warehouse`;
   const config = {
     'connector.class': PLUGIN,
     topics: topic,
-    'http.url': `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    'http.url': `http://127.0.0.1:${server.port}/orders`,
     'key.converter': STRINGS,
     'value.converter': STRINGS,
     'errors.tolerance': 'all',
@@ -53,6 +51,6 @@ export async function connectWarehouse(
     if (!signal.aborted) await once(signal, 'abort');
     await fetch(url, { method: 'DELETE' });
   } finally {
-    server.close().closeAllConnections();
+    await server.stop(0);
   }
 }
