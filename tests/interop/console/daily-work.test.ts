@@ -88,6 +88,10 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     }
 
     await open('topics/invoices-dlq');
+    const all = user.page.getByRole('checkbox', { name: 'Select all' });
+    await all.check();
+    await user.sees('Send 6 back');
+    await all.uncheck();
     await user.row('invoice-1').getByRole('checkbox').check();
     await user.press('Send 1 back');
     await user.sees('1 record to invoices');
@@ -227,6 +231,9 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.change('Create user', { Name: 'eve', Password: 'secret' });
     await user.follow('Quotas');
     await user.change('Create quota', { User: 'eve', Produce: '1024' });
+    const sent = user.page.waitForRequest((request) => request.method() === 'PUT');
+    await user.change('Change', { Consume: '2048' });
+    assert.deepEqual((await sent).postDataJSON().quotas, { consumer_byte_rate: 2048 });
 
     const paths =
       'topics topics/orders topics/orders/partitions topics/orders/groups groups groups/billing schemas connectors connectors/hook brokers brokers/1 security security/users security/quotas';

@@ -140,6 +140,8 @@ test('no change hits a topic that was created again since the page has shown it'
     assert.match(await visitor.outcome(method, `topics/reborn${path}?topicId=${topicId}`, body), /created again/, path);
   audited(/"Deletes a topic".*"failed","error":"HTTP 409"/);
   assert.deepEqual((await visitor.search('target')).records, []);
+  await visitor.call('POST', 'topics/reborn/records/0/0/resend');
+  audited(/"produced":.*"offset":1.*succeeded/);
   await visitor.call('DELETE', `topics/reborn?topicId=${(await admin.describeTopics('reborn')).topicId}`);
 });
 

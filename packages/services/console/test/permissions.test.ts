@@ -508,6 +508,8 @@ test('OIDC groups decide who logs in and who writes, also later, and the audit l
 
   assert.match(await logIn('ops'), /^403/);
   assert.match(await logIn('staff'), /^303/);
+  assert.match(await visitor.outcome('GET', '/login/callback?code=c&state=x'), /^401 Th/);
+  assert.match(readFileSync(file, 'utf8'), /"user":"",.*"Logs in".*"failed"\}\n$/);
   assert.equal(await isReadOnly(), true);
   await topicsOf(visitor);
   for (const [method, path] of allCalls().filter(([method]) => method !== 'GET'))

@@ -178,6 +178,7 @@ test('an end time finds every record of the period, although the timestamps have
     [10, 20, 90, 30, 5, 31].map((timestamp) => ({ timestamp, value: `${timestamp}` })),
   );
   assert.deepEqual(await valuesOf('times', { from: 'time', at: 20, until: 30 }), ['20', '30']);
+  assert.deepEqual((await valuesOf('times', { from: 'time', at: 20 })).sort(), ['20', '30', '31', '90']);
   assert.deepEqual(await valuesOf('times', { from: 'newest', until: 20 }), ['5', '20', '10']);
   assert.match(await visitor.outcome('GET', 'topics/times/records?from=live&until=1'), /^400/);
 });

@@ -11,7 +11,7 @@ const placeOf = ({ partition, offset }: ShownRecord): string => `${partition}-${
 
 export interface Selection {
   readonly places: ReadonlySet<string>;
-  toggle(place: string): void;
+  toggle(...places: string[]): void;
 }
 
 interface Props {
@@ -40,6 +40,7 @@ export function RecordTable({ records, columns, selection }: Props) {
   const [order, setOrder] = useState<Order>();
   const headers = headersOf(columns);
   const keyOf = headers.find(([title]) => title === order?.name)?.[2];
+  const unselected = records.map(placeOf).filter((place) => !selection?.places.has(place));
 
   return (
     <div class="card table">
@@ -49,6 +50,12 @@ export function RecordTable({ records, columns, selection }: Props) {
             {selection && (
               <th class="select">
                 <span class="visually-hidden">Selected</span>
+                <input
+                  type="checkbox"
+                  aria-label="Select all records of this page"
+                  checked={unselected.length === 0}
+                  onChange={() => selection.toggle(...(unselected.length === 0 ? records.map(placeOf) : unselected))}
+                />
               </th>
             )}
             {headers.map(([title, kind]) => (

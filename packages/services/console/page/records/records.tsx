@@ -35,7 +35,7 @@ function ReadableRecords({ topic }: { readonly topic: TopicDetails }) {
   const { records, progress, failure, phase, restart } = search;
   const [exportFailure, setExportFailure] = useState<RequestError>();
   const [places, setPlaces] = useState<ReadonlySet<string>>(new Set());
-  const toggle = (place: string) => setPlaces(places.symmetricDifference(new Set([place])));
+  const toggle = (...some: string[]) => setPlaces(places.symmetricDifference(new Set(some)));
   const canRedrive =
     useIsWritable() && (DEAD_LETTER_NAME.test(topic.name) || places.size > 0 || records.some(isDeadLetter));
   useEffect(() => {

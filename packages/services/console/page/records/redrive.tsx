@@ -55,6 +55,9 @@ export function Redrive({ topic, topicId, records }: Props & { readonly topicId:
       run={run}
       effect="Each record in the preview is copied to its topic and partition in a transaction, and is never sent back again. The dead letters stay here. Closing this dialog stops the work."
     >
+      {!records && (
+        <small>The search’s filters do not apply here. To send only some records, select them in the list.</small>
+      )}
       <Choices topic={topic} records={records} round={round} />
       {progress?.type === 'progress' && (
         <div class="progress">

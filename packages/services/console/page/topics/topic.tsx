@@ -29,6 +29,11 @@ function retentionOf({ configs, cleanupPolicy }: TopicDetails): string | undefin
 
 const LEDGER_WARNING = ' The console then forgets which dead letters it has sent back, and would send them again.';
 
+function warningFor(owner: TopicDetails['owner']): string {
+  if (owner === 'Console') return LEDGER_WARNING;
+  return owner === undefined ? '' : ` By its name, ${owner} keeps its state in this topic, and would lose it.`;
+}
+
 function DeleteTopic({
   topic: { name, topicId, isInternal, operations, partitionCount, owner },
 }: {
@@ -48,7 +53,7 @@ function DeleteTopic({
       title={`Delete ${name}?`}
       look="danger"
       isAllowed={!isInternal && operations.includes('DELETE')}
-      effect={`This deletes all records in its ${counted(partitionCount, 'partition')}. It cannot be undone.${owner === 'Console' ? LEDGER_WARNING : ''}`}
+      effect={`This deletes all records in its ${counted(partitionCount, 'partition')}. It cannot be undone.${warningFor(owner)}`}
       run={run}
     >
       <Field label="Type the topic’s name" name="repeated" isRequired />

@@ -20,7 +20,7 @@ const MAX_NAME_LENGTH = 500;
 /** Matches a field name inside a string, as in `{"email":…}`, `Struct{email=…}`, `(email)=(…)` or `<email>`. */
 const NAME_IN_TEXT = /(?<![\p{L}\p{N}_.-])([\p{L}\p{N}_.-]+)\\*["')]?\s*[:=>]/gu;
 /** Splits a stack trace before each frame and each cause, so that a message of several lines stays whole. */
-const TRACE_PARTS = /(?=\n\s+at |\nCaused by: )/;
+const TRACE_PARTS = /(?=\n\s+at |\ncaused by\b)/i;
 
 /** The places between the words of a name such as `customerEmail`, `HTTPEmail`, `x-email` or `email2`. */
 const WORD_BREAK = /(?<=[\p{Ll}\p{N}])(?=\p{Lu})|(?<=\p{Lu})(?=\p{Lu}\p{Ll})|(?<=\p{L})(?=\p{N})|[\s-]/gu;

@@ -1,5 +1,5 @@
 /** The login and logout routes, which are reachable without a session. */
-import { ANONYMOUS_CALLER, type HttpRequest, type HttpResponse, json, type Route } from '@skarab/http';
+import { ANONYMOUS_CALLER, type HttpRequest, type HttpResponse, json, type Route, text } from '@skarab/http';
 import { asIs, object } from '@skarab/http/api';
 import * as v from 'valibot';
 import type { Logout, Session } from '../api/common.ts';
@@ -11,6 +11,8 @@ import { cookieOf, type Login, type User } from './sessions.ts';
 
 const ATTEMPT_COOKIE = 'skarab-login';
 const ATTEMPT_MS = 600_000;
+/** Anybody can make an OIDC login fail, so these failures get at most one audit line in this time. */
+const FAILURE_PAUSE_MS = 10_000;
 const TEXT = v.pipe(v.string(), v.nonEmpty(), v.maxLength(1000));
 
 const withCookie = (response: HttpResponse, cookie: string): HttpResponse => ({
@@ -91,7 +93,7 @@ function oidcRoutes(api: Api): Route[] {
     return withCookie(redirect(location), sessions.cookie(ATTEMPT_COOKIE, attempt, ATTEMPT_MS));
   };
 
-  const finish: Route['handle'] = async (request) => {
+  const finish = async (request: HttpRequest): Promise<HttpResponse> => {
     const { location, ...login } = await audited(
       api,
       request,
@@ -103,8 +105,24 @@ function oidcRoutes(api: Api): Route[] {
     return withCookie(redirect(location), sessions.open(login));
   };
 
+  let quietUntilMs = Number.NEGATIVE_INFINITY;
+  /** The browser shows this response itself, so it is not JSON. */
+  const explain = async (request: HttpRequest, error: unknown): Promise<HttpResponse> => {
+    if (!(error instanceof ConsoleError)) throw error;
+    const { status, message, advice = '' } = error;
+    // `audited` has recorded a user who is not admitted.
+    if (status !== 403 && context.clock.monotonicMs() >= quietUntilMs) {
+      quietUntilMs = context.clock.monotonicMs() + FAILURE_PAUSE_MS;
+      const entry = { user: '', address: request.network, action: 'Logs in', target: {} };
+      await api.dependencies.audit.note({ ...entry, details: message.slice(0, 300) }, 'failed');
+    }
+    const response = text(status, `${message}\n${advice}\n`);
+    return { ...response, headers: { ...response.headers, 'x-content-type-options': 'nosniff' } };
+  };
+  const callback: Route['handle'] = (request) => finish(request).catch((error: unknown) => explain(request, error));
+
   return [
     { method: 'GET', path: '/login', isPage: true, handle: begin },
-    { method: 'GET', path: '/login/callback', isPage: true, handle: finish },
+    { method: 'GET', path: '/login/callback', isPage: true, handle: callback },
   ];
 }

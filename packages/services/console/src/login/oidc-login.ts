@@ -88,7 +88,9 @@ export class OidcLogin {
         idTokenExpected: true,
       })
       .catch((error: Error & { error?: string }) => {
-        throw new ConsoleError(401, `The login has failed: ${error.error ?? error.message}`, again);
+        // The cause names the claim or the parameter that is wrong.
+        const { message } = error.cause instanceof Error ? error.cause : error;
+        throw new ConsoleError(401, `The login has failed: ${error.error ?? message}`, again);
       });
 
     const claims = tokens.claims()!;

@@ -11,7 +11,7 @@ export interface Filters {
   readonly text: TextFilter | undefined;
   readonly cel: CelFilter | undefined;
   /** The first and the last timestamp that match. */
-  readonly period: readonly [number, number] | undefined;
+  readonly period: readonly [number, number];
 }
 
 type Counts = Pick<SearchProgress, 'scanned' | 'matched' | 'failed' | 'firstFailure' | 'undecoded' | 'firstUndecoded'>;
@@ -49,7 +49,7 @@ export class RecordMatcher {
     const inputs: FilterRecord[] = [];
 
     for (const record of records) {
-      if (period !== undefined && (record.timestamp < period[0] || record.timestamp > period[1])) continue;
+      if (record.timestamp < period[0] || record.timestamp > period[1]) continue;
       if (text !== undefined && !this.#mayMatch(record, text)) continue;
       const shown = text && (await this.#decode(record));
       if (shown !== undefined && !text!.matches(shown)) continue;

@@ -56,6 +56,18 @@ async function encodeField(
 
 const placeOf = ({ topic, partition, offset }: Produced): Produced => ({ topic, partition, offset });
 
+/** Produces a record as a change. The audit line with the outcome also says where the record is. */
+function changeAndNote(context: RequestContext, details: object, send: () => Promise<Produced>): Promise<Produced> {
+  let produced: Produced | undefined;
+  return context.change(
+    () => ({ ...details, produced }),
+    async () => {
+      produced = await send();
+      return produced;
+    },
+  );
+}
+
 export function produceRoutes({ route }: Api): Route[] {
   return [
     route(
@@ -64,7 +76,7 @@ export function produceRoutes({ route }: Api): Route[] {
       { body: NEW_RECORD, returns: typed<Produced>() },
       async (context, { body }) => {
         const { partition, ...given } = await body();
-        return context.change({ partition }, async () => {
+        return changeAndNote(context, { partition }, async () => {
           await describeAuthorized('WRITE', context.view, context.param('topic'), partition);
           const [key, value] = [
             await encodeField(context, 'key', given.key),
@@ -83,7 +95,7 @@ export function produceRoutes({ route }: Api): Route[] {
       { body: TARGET, returns: typed<Produced>() },
       async (context, { body }) => {
         const { to = context.param('topic') } = await body();
-        return context.change({ to }, async () => {
+        return changeAndNote(context, { to }, async () => {
           const record = await fetchRecord(context);
           await describeTarget(context.view, context.cluster.masks, record.topic, to);
           const partition = to === record.topic ? record.partition : undefined;

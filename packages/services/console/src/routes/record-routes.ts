@@ -103,7 +103,7 @@ async function buildSearchPlan(
     text: query.text ? new TextFilter(query.text) : undefined,
     cel,
     // The end time does not shorten the ranges, because a later offset can have an earlier timestamp.
-    period: until === undefined ? undefined : [from === 'time' ? at : Number.NEGATIVE_INFINITY, until],
+    period: [from === 'time' ? at : Number.NEGATIVE_INFINITY, until ?? Number.POSITIVE_INFINITY],
   };
 }
 

@@ -15,7 +15,7 @@ export const stateOf = ({ state, trace }: Instance): string => (state === 'RUNNI
  * Returns the last "Caused by" line of a stack trace, which is usually the most informative, or else its first line.
  */
 export const reasonIn = (trace: string): string =>
-  trace.match(/(?<=^Caused by: ).*/gm)?.at(-1) ?? trace.split('\n', 1)[0]!;
+  trace.match(/(?<=^Caused by: |^caused by ).*/gm)?.at(-1) ?? trace.split('\n', 1)[0]!;
 
 interface Trouble extends Pick<Finding, 'severity' | 'plural' | 'nextStep'> {
   /** A few words, such as "1 failed task". */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Problem } from '../../api/health.ts';
 import { type Reading, Unknown } from '../reading.ts';
-import { connectorFindings } from './connector-rules.ts';
+import { connectorFindings, reasonIn } from './connector-rules.ts';
 import { buildCheckResult } from './findings.ts';
 import { brokerFindings, diskFindings, downDiskFindings, quorumFindings } from './node-rules.ts';
 import { partitionFindings } from './partition-rules.ts';
@@ -105,6 +105,11 @@ test('a connector is healthy only if it and all its tasks run without a trace', 
       'notice: The connector c is paused.',
     ],
   );
+});
+
+test('the reason in a trace is its last cause, as Java and as Skarab write it', () => {
+  for (const prefix of ['Caused by: ', 'caused by '])
+    assert.equal(reasonIn(`Tolerance exceeded\n  at x\n${prefix}rejected\n${prefix}status 400\n  at y`), 'status 400');
 });
 
 test('10,000 findings with as many causes make a short result that hides no worse one', () => {
