@@ -200,6 +200,24 @@ test('a group whose unread records were deleted has missed them, until it commit
   await untilOverview(visitor, /^The cluster is healthy$/);
 });
 
+test('a member that has come and gone shows that a group is not abandoned', async () => {
+  await using broker = await startBroker({ topics: ['orders'] });
+  const kafka = await broker.client();
+  await using admin = kafka.admin();
+  await writeOld(kafka, 'orders', 0, 10);
+  await admin.alterGroupOffsets('billing', { topic: 'orders', partition: 0, offset: 3 });
+  const crash = async () => (await joinIdly(kafka, 'billing', 'orders', 'consumer')).close();
+  await crash();
+
+  await using server = await startConsole(broker.bootstrapServers, { 'offsets.sample.interval.ms': '600000' });
+  const visitor = new Visitor(server);
+  await untilOverview(visitor, /\nnotice: The group billing has no members/, ['groups']);
+  await eventually(async () => {
+    await crash();
+    assert.match(await visitor.outcome('GET', 'health/groups'), /billing has lost all its members/);
+  });
+});
+
 test('a share group that starts at the end has no lag in older records', async () => {
   const config = { 'group.share.heartbeat.interval.ms': 500, 'group.share.min.heartbeat.interval.ms': 500 };
   await using broker = await startBroker({ topics: ['jobs'], config });

@@ -17,7 +17,7 @@ export interface Member extends GroupMember {
   readonly partitions: readonly TopicPartition[];
 }
 
-export type Description = DescribedGroup & { readonly members: readonly Member[] };
+export type Description = DescribedGroup & { readonly members: readonly Member[]; readonly epoch?: number | null };
 
 export interface Commit extends TopicPartition {
   readonly offset: number;

@@ -37,7 +37,7 @@ type Place = TopicPartition & Partial<Commit> & { readonly owner?: string | unde
 export async function readGroups(
   view: ClusterView,
   listed: readonly GroupListing[],
-  described = listed.filter((group) => isConsuming(group) && hasMembers(group.state)),
+  described: readonly GroupListing[],
 ): Promise<GroupFacts[]> {
   const [commits, descriptions] = await Promise.all([readCommits(view, listed), readDescriptions(view, described)]);
   const wanted = new Set(described);
@@ -193,9 +193,10 @@ export async function trackGroups(
 
   return mapSliced(clock, drafts, ({ listing: { groupId, state }, tracks, gap }, index) => {
     const abandoned = abandonedBy(groups[index]!);
+    const epoch = ifKnown(groups[index]!.description)?.epoch ?? undefined;
     const last = before.get(groupId);
     const earlier = finderOf(last);
     const positions = tracks.map((one) => (heads.has(one) ? advance(earlier(one), one, heads.get(one)) : one));
-    return advanceGroup(last, { groupId, state, timeMs: logs.timeMs, positions, abandoned, gap });
+    return advanceGroup(last, { groupId, state, epoch, timeMs: logs.timeMs, positions, abandoned, gap });
   });
 }

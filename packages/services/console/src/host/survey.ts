@@ -3,18 +3,22 @@
  * grows with the number of topics and groups.
  */
 import { mapSliced } from '@skarab/base';
-import type { TopicDescription } from '@skarab/client';
+import type { GroupListing, TopicDescription } from '@skarab/client';
 import { nameOf } from '@skarab/client/internal';
 import type { Judgement } from '../core/history/group-status.ts';
-import type { GroupTrack } from '../core/history/group-track.ts';
+import { type GroupTrack, hasMembers } from '../core/history/group-track.ts';
 import type { TopicSample } from '../core/history/offset-history.ts';
 import { ownerOf } from '../core/internal-topics.ts';
 import { sumOf } from '../core/paging.ts';
 import { ifKnown, type Reading, type Unknown } from '../core/reading.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { readAll } from './console-error.ts';
+import { isConsuming, kindOf } from './groups.ts';
 import { type GroupFacts, type Logs, placesIn, readGroups, trackGroups } from './lag.ts';
 import { readEnds, readTopics } from './readings.ts';
+
+/** So many groups that have unread records, but no members, are described. Their epochs reveal short-lived members. */
+const MAX_EMPTY_GROUPS = 1000;
 
 export interface AllTopics {
   readonly described: readonly TopicDescription[];
@@ -39,7 +43,14 @@ export function allTopics(view: ClusterView): Promise<AllTopics> {
 }
 
 export function allGroups(view: ClusterView): Promise<readonly GroupFacts[]> {
-  return view.cached('all groups', async () => readGroups(view, await view.groupList()));
+  return view.cached('all groups', async () => {
+    const listed = await view.groupList();
+    const running = listed.filter((group) => isConsuming(group) && hasMembers(group.state));
+    const isWaiting = ({ groupId }: GroupListing) =>
+      view.history.groups.get(groupId)?.positions.some(({ lag }) => lag > 0);
+    const empty = listed.filter((group) => kindOf(group) !== 'classic' && !hasMembers(group.state) && isWaiting(group));
+    return readGroups(view, listed, [...running, ...empty.slice(0, MAX_EMPTY_GROUPS)]);
+  });
 }
 
 /**

@@ -1,13 +1,15 @@
 /** The health rules for groups. They put `judgeGroup`'s verdict into words. */
 import type { Judgement } from '../history/group-status.ts';
 import type { GroupTrack } from '../history/group-track.ts';
-import { lostIn } from '../history/position-track.ts';
+import { ageOf, lostIn } from '../history/position-track.ts';
 import { CONNECT_CAUSE } from './connector-rules.ts';
 import { connectorCause, type Finding, transactionCause, unknownFinding } from './findings.ts';
 import { counted, durationText, listText } from './wording.ts';
 
 type Wording = Pick<Finding, 'severity' | 'text' | 'plural' | 'nextStep'> & Partial<Finding>;
 
+/** A group whose unread records are all younger than this has been consuming lately, so it is not abandoned. */
+const LATELY_MS = 30 * 60_000;
 const UNREAD =
   ' The console could not read these offsets, which needs the READ permission. They may all be of aborted transactions.';
 
@@ -39,12 +41,12 @@ function describeLag(group: GroupTrack, { status, late }: Judgement): Wording | 
     };
 
   if (status.progress === 'stopped')
-    return group.activeMs === undefined
+    return group.activeMs === undefined && ageOf(position).maxMs > LATELY_MS
       ? {
           severity: 'notice',
           text: `${name} has no members, and is ${behind}.`,
           plural: 'groups have no members, and are behind',
-          nextStep: 'Start its consumers, or delete the group if nobody needs it.',
+          nextStep: 'Start its consumers, or check whether they keep crashing. Delete the group if nobody needs it.',
         }
       : {
           severity: 'warning',

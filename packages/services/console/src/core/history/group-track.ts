@@ -9,6 +9,8 @@ const MAX_GAP_MS = 120_000;
 export interface GroupSample {
   readonly groupId: string;
   readonly state: string;
+  /** It rises when a member joins or leaves. Classic groups do not report it. */
+  readonly epoch?: number | undefined;
   readonly timeMs: number;
   readonly positions: readonly PositionTrack[];
   /** The topics in which a stable group has offsets, but which none of its members reads. */
@@ -56,7 +58,7 @@ const merged = (older: readonly PositionTrack[], newer: readonly PositionTrack[]
 ];
 
 export function advanceGroup(before: GroupTrack | undefined, sample: GroupSample): GroupTrack {
-  const { groupId, state, timeMs, positions, abandoned, gap } = sample;
+  const { groupId, state, epoch = before?.epoch, timeMs, positions, abandoned, gap } = sample;
   const earlier = finderOf(before);
   let moved = 0;
   for (const position of positions) {
@@ -65,17 +67,20 @@ export function advanceGroup(before: GroupTrack | undefined, sample: GroupSample
       moved += Math.max(0, (position.committed ?? 0) - last.committed);
   }
 
+  // A consumer that keeps crashing may be a member only between the samples.
+  const hadMember = hasMembers(state) || epoch !== (before?.epoch ?? epoch);
   const isRecent = before !== undefined && timeMs - before.timeMs <= MAX_GAP_MS;
   return {
     groupId,
     state,
+    epoch,
     timeMs,
     positions,
     abandoned,
     gap,
     remembered: gap === undefined ? positions : merged(before?.remembered ?? [], positions),
     consumed: (before?.consumed ?? 0) + moved,
-    activeMs: hasMembers(state) || moved > 0 ? timeMs : before?.activeMs,
+    activeMs: hadMember || moved > 0 ? timeMs : before?.activeMs,
     movedMs: moved > 0 ? timeMs : before?.movedMs,
     rebalancingSinceMs: isRebalancing(state)
       ? ((isRecent ? before.rebalancingSinceMs : undefined) ?? timeMs)

@@ -125,6 +125,22 @@ test('a group keeps rebalancing if no sample has seen it stable for longer than 
     );
 });
 
+test('a group without members is only a notice if nothing shows that it has been running lately', () => {
+  const severityOf = (ageMs: number, epochs: readonly (number | undefined)[]) => {
+    const timestamp = START_MS - ageMs;
+    const head = { emptyUntil: 5, isFetched: true, minTimestamp: timestamp, maxTimestamp: timestamp, triedMs: 0 };
+    const positions = [advance(undefined, positionOf(0, 5, 100), head)];
+    const sample = { groupId: 'g', state: 'Empty', timeMs: START_MS, positions, gap: undefined };
+    let group: GroupTrack | undefined;
+    for (const epoch of epochs) group = advanceGroup(group, { ...sample, epoch });
+    return groupFindings(group!, new OffsetHistory(WARNING_MS).judge(group!))[0]!.severity;
+  };
+  assert.deepEqual(
+    [severityOf(1e8, [undefined, 4, undefined, 4]), severityOf(1e8, [4, 6]), severityOf(120_000, [undefined])],
+    ['notice', 'warning', 'warning'],
+  );
+});
+
 test('a failed sample makes the lag and the rates unknown, and not zero', () => {
   const { progress, lag, lagMs, recordsPerSecond, lagHistory, throughput } = watch(30, (s) =>
     s === 30 ? null : positionOf(s, s, s),
