@@ -224,6 +224,17 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.confirm();
   },
 
+  async 'a record is not produced in a guessed format while the registry is down'(user, { open }) {
+    await user.page.route('**/examples', (route) => route.fulfill({ status: 502, json: { message: 'It is down.' } }));
+    await open('topics/invoices');
+    await user.press('Produce');
+    await user.enter({ Value: '{}' });
+    await user.press('Produce', user.dialog);
+    await user.sees('It is not known whether invoices-value has a schema');
+    await user.press('Cancel');
+    await user.page.unroute('**/examples');
+  },
+
   async 'every column of every list sorts'(user, { open }) {
     await open('security');
     await user.change('Create ACL', { Principal: 'User:bob', Name: 'orders' });

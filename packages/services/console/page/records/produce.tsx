@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import type { Example, NewField, NewRecord, Produced } from '../../src/api/records.ts';
 import type { TopicDetails } from '../../src/api/topics.ts';
 import { ActionButton } from '../shared/action-button.tsx';
-import { changeUrlOf, request, urlOf } from '../shared/api.ts';
+import { changeUrlOf, request, toRequestError, urlOf } from '../shared/api.ts';
 import { Field, numberOf, parsePairs, type Values } from '../shared/fields.tsx';
 import { indented } from '../shared/json.tsx';
 import { ONCE, useLoaded } from '../shared/loaded.ts';
@@ -11,8 +11,22 @@ import { useCluster } from '../shared/session.ts';
 export const sentText = ({ topic, partition, offset }: Produced): string =>
   `The record is at offset ${offset} of partition ${partition} in ${topic}.`;
 
-const fieldOf = (values: Values, name: string): NewField => ({
-  format: values[`${name}Format`] as NewField['format'],
+/** The format of a field until the registry has said whether its subject exists. */
+const UNDECIDED = '';
+
+/** @throws Error if the registry does not say whether the subject exists. */
+const formatFor = (subject: string): Promise<string> =>
+  request('GET', urlOf(['subjects', subject, 'examples'])).then(
+    () => 'schema',
+    (error: unknown) => {
+      const { status, message } = toRequestError(error);
+      if (status === 404) return 'text';
+      throw new Error(`Choose a format. It is not known whether ${subject} has a schema: ${message}`);
+    },
+  );
+
+const fieldOf = async (values: Values, topic: string, name: string): Promise<NewField> => ({
+  format: (values[`${name}Format`] || (await formatFor(`${topic}-${name}`))) as NewField['format'],
   text: values[name] ?? '',
   message: values[`${name}Message`],
 });
@@ -25,8 +39,9 @@ function useFormat(subject: string) {
   const [chosen, choose] = useState<string>();
   const [message, setMessage] = useState<string>();
   const url = useCluster().hasRegistry ? urlOf(['subjects', subject, 'examples']) : undefined;
-  const { data } = useLoaded<{ examples: Example[] }>(url, ONCE);
-  const format = chosen ?? (data === undefined ? 'text' : 'schema');
+  const { data, failure } = useLoaded<{ examples: Example[] }>(url, ONCE);
+  const isAbsent = url === undefined || failure?.status === 404;
+  const format = chosen ?? (data !== undefined ? 'schema' : isAbsent ? 'text' : UNDECIDED);
   const examples = format === 'schema' ? (data?.examples ?? []) : [];
   const example = (examples.find((one) => one.message === message) ?? examples[0])?.text;
   return { format, choose, messages: examples.flatMap((one) => one.message ?? []), setMessage, example };
@@ -36,6 +51,7 @@ function Contents({ topic }: { readonly topic: string }) {
   const [key, value] = [useFormat(`${topic}-key`), useFormat(`${topic}-value`)];
   const formats: Record<string, string> = { text: 'Text or JSON', base64: 'Bytes in Base64' };
   if (useCluster().hasRegistry) formats['schema'] = 'JSON, by the latest schema';
+  const optionsFor = (format: string) => (format === UNDECIDED ? { [UNDECIDED]: 'Not known', ...formats } : formats);
   const fillIn = ({ currentTarget }: Event): void => {
     ((currentTarget as HTMLButtonElement).form!.elements.namedItem('value') as HTMLTextAreaElement).value = indented(
       value.example!,
@@ -59,11 +75,17 @@ function Contents({ topic }: { readonly topic: string }) {
         </div>
       )}
       <div class="columns">
-        <Field label="Key format" name="keyFormat" options={formats} initial={key.format} onInput={key.choose} />
+        <Field
+          label="Key format"
+          name="keyFormat"
+          options={optionsFor(key.format)}
+          initial={key.format}
+          onInput={key.choose}
+        />
         <Field
           label="Value format"
           name="valueFormat"
-          options={{ ...formats, null: 'Null, a tombstone' }}
+          options={{ ...optionsFor(value.format), null: 'Null, a tombstone' }}
           initial={value.format}
           onInput={value.choose}
         />
@@ -81,8 +103,11 @@ function Contents({ topic }: { readonly topic: string }) {
 export function Produce({ topic: { name, topicId, isInternal, operations } }: { readonly topic: TopicDetails }) {
   const run = async (values: Values): Promise<string> => {
     const record: NewRecord = {
-      key: values['keyFormat'] !== 'base64' && !values['key'] ? { format: 'null', text: '' } : fieldOf(values, 'key'),
-      value: fieldOf(values, 'value'),
+      key:
+        values['keyFormat'] !== 'base64' && !values['key']
+          ? { format: 'null', text: '' }
+          : await fieldOf(values, name, 'key'),
+      value: await fieldOf(values, name, 'value'),
       headers: parsePairs(values['headers']).map(([name, value]) => ({ name, value })),
       partition: numberOf(values['partition']),
     };

@@ -40,7 +40,10 @@ export function Redrive({ topic, topicId, records }: Props & { readonly topicId:
       setRound(round + 1);
       throw new RequestError({ message, advice: `${advice ?? ''} ${sentText()}` });
     }
-    if (last!.rejectedCount <= Number(values['rejected'])) return sentText();
+    const { targets = [] }: RedriveRequest = JSON.parse(values['request']);
+    const gone = targets.reduce((sum, target) => sum + target.count, -last!.sent);
+    if (last!.rejectedCount <= Number(values['rejected']))
+      return gone > 0 ? `${sentText()} Deleted, sent or unreadable since the preview: ${count(gone)}.` : sentText();
     setRound(round + 1);
     const message = `${sentText()} ${counted(last!.rejectedCount, 'record')} could not be sent.`;
     throw new RequestError({ message, advice: 'They are listed above. Remove the cause, and send back again.' });
