@@ -72,7 +72,10 @@ const INCIDENTS: Record<string, (stage: Stage, sees: Sees) => Promise<void>> = {
     const { user } = stage;
     await user.follow('Open record');
     assert.match((await user.row(/./).first().textContent())!, /41.*not JSON/);
-    await user.follow('Groups', 'billing');
+    await user.follow('Groups');
+    // The row also links to the topic of the same name.
+    await user.row('Stuck for').getByRole('link').first().click();
+    await user.sees('Committed');
     await user.row('Stuck for').waitFor();
     await user.inspect('stuck-group');
     await user.follow('Overview');
