@@ -11,10 +11,10 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { KAFKA_VERSION } from '@skarab/base';
 import { type KafkaJvm, requireKafkaJvm } from './kafka-jvm/jvm.ts';
 import { isFullRun } from './time-limits.ts';
 
-const KAFKA_VERSION = '4.3.1';
 const root = join(import.meta.dirname, '../..');
 
 /** True while recordings are being renewed. */

@@ -1,5 +1,5 @@
 /**
- * Runs JVM Kafka 4.3.1 for tests and tools: its scripts, its broker, and Java programs compiled against it.
+ * Runs JVM Kafka for tests and tools: its scripts, its broker, and Java programs compiled against it.
  *
  * The script `kafka-jvm` installs it. Without it, a `*.jvm.test.ts` is skipped, or fails if CI=true.
  */
@@ -10,6 +10,7 @@ import { mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { getOrInsert } from '@skarab/base';
 import { type BrokerProcess, type StartBrokerOptions, startBrokerProcess } from './broker.ts';
 import { type RunOptions, runProgram, type ToolResult } from './program.ts';
 import { ToolServer } from './tool-server.ts';
@@ -114,16 +115,18 @@ export class KafkaJvm {
   }
 }
 
-let installation: Promise<KafkaJvm | string> | undefined;
+/** The release that Skarab implements, or the one before it, which is for upgrades and MirrorMaker. */
+type Release = 'current' | 'previous';
+
+const installations = new Map<Release, Promise<KafkaJvm | string>>();
 
 /**
  * Returns JVM Kafka. If it is not installed, skips the test and returns undefined.
  *
  * @throws Error if CI=true.
  */
-export async function requireKafkaJvm(t?: SkippableTest): Promise<KafkaJvm | undefined> {
-  installation ??= findInstallation();
-  const found = await installation;
+export async function requireKafkaJvm(t?: SkippableTest, release: Release = 'current'): Promise<KafkaJvm | undefined> {
+  const found = await getOrInsert(installations, release, () => findInstallation(release));
   if (typeof found !== 'string') return found;
   if (process.env['CI'] === 'true') throw new Error(found);
   t?.skip(found);
@@ -131,11 +134,12 @@ export async function requireKafkaJvm(t?: SkippableTest): Promise<KafkaJvm | und
 }
 
 /** Returns JVM Kafka or, if it is not installed, what to do. */
-async function findInstallation(): Promise<KafkaJvm | string> {
+async function findInstallation(release: Release): Promise<KafkaJvm | string> {
+  const ask = (command: string) => run(script, release === 'previous' ? ['--previous', command] : [command]);
   try {
-    await run(script, ['installed']);
-    const { stdout } = await run(script, ['classpath']);
-    const home = (await run(script, ['home'])).stdout.trim();
+    await ask('installed');
+    const { stdout } = await ask('classpath');
+    const home = (await ask('home')).stdout.trim();
     return new KafkaJvm(home, stdout.trim());
   } catch {
     return 'JVM Kafka is not installed, or its installation is out of date. Run: npm run test:install -- kafka';

@@ -5,6 +5,7 @@
  * The command and the script take the same options and print the same results. They differ in their help texts and
  * failure output: the script behaves like JVM Kafka's script, and the command like the other commands of `skarab`.
  */
+import { KAFKA_VERSION } from '@skarab/base';
 import {
   type Command,
   errorText,
@@ -25,9 +26,6 @@ import {
   usageLines,
 } from './command-line.ts';
 import { parseToolArguments, type ToolArguments, type ToolOptions } from './tool-arguments.ts';
-
-/** The Kafka release whose tools these tools match. */
-export const KAFKA_VERSION = '4.3.1';
 
 export interface ConnectOptions {
   /** Replaces `default.api.timeout.ms`. */

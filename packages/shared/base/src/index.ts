@@ -29,6 +29,7 @@ export { type BackoffSettings, backoffMs, ExponentialBackoff } from './exponenti
 export { freeMemory } from './free-memory.ts';
 export { getOrInsert } from './get-or-insert.ts';
 export { memoryShare, NODES_ON_HOST_VARIABLE, nodesOnHost } from './host-share.ts';
+export { KAFKA_VERSION } from './kafka-version.ts';
 export { keepingAlive } from './keeping-alive.ts';
 export { loadLibc } from './libc.ts';
 export { listed } from './listed.ts';

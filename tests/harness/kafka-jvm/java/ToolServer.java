@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-import org.apache.kafka.common.utils.Exit;
+// Exit is in the first package up to Kafka 4.3, and in the second from 4.4 on.
+import org.apache.kafka.common.utils.*;
+import org.apache.kafka.common.utils.internals.*;
 
 /**
  * Runs Kafka's command-line tools one after the other in one JVM, because starting a JVM takes longer than most tools.

@@ -2,7 +2,7 @@
  * Examines the connection to a cluster step by step. Each step depends on the step before it, so the first failure is
  * usually the cause of the problem.
  */
-import { ConfigError, systemClock, TransportError } from '@skarab/base';
+import { ConfigError, KAFKA_VERSION, systemClock, TransportError } from '@skarab/base';
 import { type Address, ClientConnection } from '@skarab/connections';
 import type { ClientSecurity } from '@skarab/connections/client-security';
 import { isKnownMetadataVersion, metadataVersionName } from '@skarab/metadata';
@@ -13,7 +13,7 @@ import { type Finding, failed, ok } from './finding.ts';
 import { checkPort, speaksTls } from './port-checks.ts';
 
 const MAX_RESPONSE_BYTES = 256 << 20;
-const SOFTWARE = { clientSoftwareName: 'skarab', clientSoftwareVersion: '4.3.1' };
+const SOFTWARE = { clientSoftwareName: 'skarab', clientSoftwareVersion: KAFKA_VERSION };
 
 /** Yields each finding as soon as it is known. */
 export async function* examine(address: Address, client: ClientSecurity, timeoutMs: number): AsyncGenerator<Finding> {

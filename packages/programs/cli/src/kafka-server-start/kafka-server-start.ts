@@ -4,12 +4,12 @@
  *
  * The shell script handles `-daemon`. Exit codes and the log lines that scripts match are Kafka's.
  */
+import { KAFKA_VERSION } from '@skarab/base';
 import type { Program } from '@skarab/command-line';
 import { readConfig } from '@skarab/command-line/read-config';
 import { javaException } from '@skarab/kafka-tools';
 import { serveNode } from '../commands/serve-node.ts';
 import { logOutput, openLogger } from '../logging/logging-options.ts';
-import { KAFKA_VERSION } from '../node/run-node.ts';
 import type { StartNode } from '../node/running-node.ts';
 import { jvmSettings } from './jvm-settings.ts';
 

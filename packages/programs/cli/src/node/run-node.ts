@@ -5,15 +5,12 @@
  * Scripts wait for the line `[KafkaRaftServer nodeId=N] Kafka Server started`, and Testcontainers for
  * `Transitioning from RECOVERY to RUNNING`, so both are logged only once the node accepts requests.
  */
-import { type Logger, logSlowPaths } from '@skarab/base';
+import { KAFKA_VERSION, type Logger, logSlowPaths } from '@skarab/base';
 import { type BrokerConfig, ConfigResourceType, defaultConfigText, isSensitiveConfig } from '@skarab/config';
 import manifest from '../../package.json' with { type: 'json' };
 import type { ServiceManager } from '../systemd/service-manager.ts';
 import type { RunningNode, StartNode, StartNodeOptions } from './running-node.ts';
 import { handleUncaughtErrors } from './uncaught-errors.ts';
-
-/** The Kafka release whose protocol, file formats and configurations Skarab implements. */
-export const KAFKA_VERSION = '4.3.1';
 
 export interface RunNodeOptions extends Omit<StartNodeOptions, 'signal'> {
   readonly config: BrokerConfig;

@@ -1,7 +1,8 @@
 /** `skarab metadata-shell` and `kafka-metadata-shell.sh`. Source: org.apache.kafka.shell.MetadataShell. */
+import { KAFKA_VERSION } from '@skarab/base';
 import { errorText } from '@skarab/command-line';
 import { outputsOf } from '../json-output.ts';
-import { KAFKA_VERSION, type KafkaTool } from '../kafka-tool.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
 
 const options = {
   snapshot: {

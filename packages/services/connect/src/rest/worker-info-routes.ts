@@ -2,6 +2,7 @@
  * The routes about the worker itself: its version, its plugins and its loggers. Source: RootResource,
  * ConnectorPluginsResource, LoggingResource.
  */
+import { KAFKA_VERSION } from '@skarab/base';
 import { asIs, type DeclaredRoute, maybe, tolerantObject } from '@skarab/http/api';
 import * as v from 'valibot';
 import { ConnectError } from '../core/connect-error.ts';
@@ -12,9 +13,6 @@ import { VERSION } from '../plugins/built-in-plugins.ts';
 import * as schemas from './api-schemas.ts';
 import { type ApiDependencies, connectRoutes, parseConfigJson } from './api-style.ts';
 import { withoutNulls } from './connector-routes.ts';
-
-/** The Kafka version that `GET /` reports. Tools decide from it which API features they can use. */
-const KAFKA_VERSION = '4.3.1';
 
 const withoutSuffix = (name: string): string => name.replace(/(?<=.)Connector$/, '');
 

@@ -12,7 +12,7 @@
  * Source: org.apache.kafka.clients.NetworkClient, KIP-511 (client name and version).
  */
 import { Buffer } from 'node:buffer';
-import { type Clock, type Timer, TransportError } from '@skarab/base';
+import { type Clock, KAFKA_VERSION, type Timer, TransportError } from '@skarab/base';
 import {
   type Api,
   type ApiInfo,
@@ -92,7 +92,7 @@ const versionsApi: Api<ApiVersionsRequest, ApiVersionsResponse> = {
  * The client software name and version that are sent with ApiVersions. The version is the Kafka release whose protocol
  * this client speaks.
  */
-const SOFTWARE = { clientSoftwareName: 'skarab', clientSoftwareVersion: '4.3.1' };
+const SOFTWARE = { clientSoftwareName: 'skarab', clientSoftwareVersion: KAFKA_VERSION };
 /** The error codes for which a retry would fail in the same way. */
 const PERMANENT: ReadonlySet<string> = new Set(['UNSUPPORTED_VERSION', 'AUTHENTICATION']);
 const UNPOOLED: FrameMemory = { acquire: (length) => Buffer.allocUnsafe(length), release: () => {} };

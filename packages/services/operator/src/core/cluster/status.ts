@@ -1,4 +1,5 @@
 /** Builds the status of a Kafka and of its KafkaNodePools. */
+import { KAFKA_VERSION } from '@skarab/base';
 import { warning } from '../conditions.ts';
 import type { Condition } from '../objects.ts';
 import { readinessConditions } from '../readiness.ts';
@@ -9,7 +10,7 @@ import { addressText, bootstrapAddresses } from './render/addresses.ts';
 import type { KafkaStatus, Listener, ListenerStatus } from './resources.ts';
 import type { ClusterSpec } from './spec/cluster-spec.ts';
 import type { Pool } from './spec/pools.ts';
-import { KAFKA_VERSION, metadataVersionOf } from './spec/versions.ts';
+import { metadataVersionOf } from './spec/versions.ts';
 
 export function buildConditions({ waits, warnings }: Decision, spec: ClusterSpec, nowMs: number): Condition[] {
   const readiness = readinessConditions(waits, spec.resource.status?.conditions ?? [], nowMs);

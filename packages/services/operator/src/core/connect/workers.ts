@@ -1,5 +1,5 @@
 /** The workers of a KafkaConnect or a KafkaMirrorMaker2. */
-import { KAFKA_VERSION } from '../cluster/spec/versions.ts';
+import { KAFKA_VERSION } from '@skarab/base';
 import { InvalidResourceError, type Notice } from '../conditions.ts';
 import { toConfigStrings } from '../config-values.ts';
 import { isAnnotated, type KubeObject, type StringMap } from '../objects.ts';

@@ -1,4 +1,5 @@
 /** Renders the Pod manifest of a Kafka node. */
+import { KAFKA_VERSION } from '@skarab/base';
 import { POD } from '../../kinds.ts';
 import type { Manifest, StringMap } from '../../objects.ts';
 import { type Affinity, buildMetadata, podFieldsOf, securityContextsOf } from '../../templates.ts';
@@ -10,7 +11,6 @@ import { JWKS_URL } from '../spec/authentication.ts';
 import type { ClusterSpec } from '../spec/cluster-spec.ts';
 import { fillTemplate } from '../spec/listeners.ts';
 import type { Pool } from '../spec/pools.ts';
-import { KAFKA_VERSION } from '../spec/versions.ts';
 import { CERTIFICATES_PATH } from './node-config.ts';
 import { rendered } from './rendered.ts';
 

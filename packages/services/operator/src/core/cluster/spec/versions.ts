@@ -1,14 +1,13 @@
 /** The supported Kafka versions and metadata versions. */
+import { KAFKA_VERSION } from '@skarab/base';
 import { InvalidResourceError, type Notice } from '../../conditions.ts';
 import type { KafkaSection } from '../resources.ts';
-
-export const KAFKA_VERSION = '4.3.1';
 
 /**
  * Maps each Kafka release to the number of metadata versions that it added. The first of them has feature
  * level 21. Source: org.apache.kafka.server.common.MetadataVersion.
  */
-const RELEASES = { '3.9': 1, '4.0': 4, '4.1': 2, '4.2': 2, '4.3': 1 };
+const RELEASES = { '3.9': 1, '4.0': 4, '4.1': 2, '4.2': 2, '4.3': 1, '4.4': 3 };
 const FIRST_LEVEL = 21;
 const NAMES = Object.entries(RELEASES).flatMap(([release, length]) =>
   Array.from({ length }, (_, i) => `${release}-IV${i}`),
