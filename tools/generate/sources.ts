@@ -3,15 +3,14 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { KAFKA_VERSION } from '@skarab/base';
 import { assignTypeNames, type Message, parseSchema } from './schema.ts';
 import { readZip } from './zip.ts';
 
-const KAFKA_VERSION = '4.3.1';
-
 /** Jars that contain schemas, and the expected number of schemas. */
 const SCHEMA_JARS = {
-  'kafka-clients': 198,
-  'kafka-metadata': 26,
+  'kafka-clients': 203,
+  'kafka-metadata': 27,
   'kafka-group-coordinator': 44,
   'kafka-share-coordinator': 4,
   'kafka-transaction-coordinator': 2,

@@ -22,6 +22,7 @@ import {
   newTopicProduceData,
   newTxnOffsetCommitRequest,
   newTxnOffsetCommitRequestPartition,
+  newTxnOffsetCommitRequestTopic,
 } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
 import { until } from '../../harness/eventually.ts';
@@ -135,13 +136,11 @@ export class Clerk {
       committedOffset: BigInt(number),
       committedMetadata: '',
     });
-    const topics = [{ name: ACCOUNTS_TOPIC, partitions: [commit] }];
+    const topics = [newTxnOffsetCommitRequestTopic({ name: ACCOUNTS_TOPIC, partitions: [commit] })];
 
     const request = newTxnOffsetCommitRequest({
       ...producer,
       groupId: this.group,
-      generationId: -1,
-      memberId: '',
       topics,
     });
     await this.#call(client, ApiKey.TXN_OFFSET_COMMIT, this.#usesVersion2 ? 5 : 3, request);

@@ -37,6 +37,7 @@ import {
   newSyncGroupRequestAssignment,
   newTxnOffsetCommitRequest,
   newTxnOffsetCommitRequestPartition,
+  newTxnOffsetCommitRequestTopic,
   Writer,
 } from '@skarab/protocol';
 import type { GroupCoordinatorEffect } from '../src/group/group-coordinator.ts';
@@ -272,7 +273,10 @@ export class GroupScript {
           const [, name = '', partition, offset] = /^(\w+):(\d+)=(-?\d+)$/.exec(word) ?? [];
           const of = { partitionIndex: Number(partition), committedOffset: BigInt(offset ?? 0) };
           const committedMetadata = command.optional('metadata');
-          return { name, partitions: [newTxnOffsetCommitRequestPartition({ ...of, committedMetadata })] };
+          return newTxnOffsetCommitRequestTopic({
+            name,
+            partitions: [newTxnOffsetCommitRequestPartition({ ...of, committedMetadata })],
+          });
         });
 
         const commit = newTxnOffsetCommitRequest({
@@ -282,7 +286,7 @@ export class GroupScript {
           producerEpoch: command.number('epoch', 0),
           memberId: command.member(),
           groupInstanceId: command.optional('instance'),
-          generationId: command.number('gen', -1),
+          generationIdOrMemberEpoch: command.number('gen', -1),
           topics,
         });
         host.send('txnOffsetCommit', { commit, verificationGuard: null }, context);

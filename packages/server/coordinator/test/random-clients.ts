@@ -22,6 +22,7 @@ import {
   newSyncGroupRequestAssignment,
   newTxnOffsetCommitRequest,
   newTxnOffsetCommitRequestPartition,
+  newTxnOffsetCommitRequestTopic,
 } from '@skarab/protocol';
 import type { GroupCoordinatorEffect } from '../src/group/group-coordinator.ts';
 import { groupRecordSerde } from '../src/group/records/group-record-serde.ts';
@@ -190,10 +191,14 @@ export class World {
 
     const groupId = pick(this.random, groupIds);
     const { memberId, groupInstanceId, generationId } = this.#memberOrStranger(groupId);
-    const origin = this.random.int(2) === 0 ? { memberId, groupInstanceId, generationId } : {};
+    const origin =
+      this.random.int(2) === 0 ? { memberId, groupInstanceId, generationIdOrMemberEpoch: generationId } : {};
     const offset = { partitionIndex: this.random.int(2), committedOffset: BigInt(this.random.int(1000)) };
     const topics = [
-      { name: pick(this.random, ['t1', 't2']), partitions: [newTxnOffsetCommitRequestPartition(offset)] },
+      newTxnOffsetCommitRequestTopic({
+        name: pick(this.random, ['t1', 't2']),
+        partitions: [newTxnOffsetCommitRequestPartition(offset)],
+      }),
     ];
 
     const commit = newTxnOffsetCommitRequest({

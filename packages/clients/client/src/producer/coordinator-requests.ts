@@ -2,7 +2,7 @@
  * Sends the requests of a transactional producer to its coordinators, and retries them until they succeed or fail
  * permanently.
  */
-import { keepingAlive, systemClock } from '@skarab/base';
+import { keepingAlive, systemClock, ZERO_UUID } from '@skarab/base';
 import { Attempts, type ClusterClient, CoordinatorChannel, CoordinatorType } from '@skarab/connections';
 import {
   type Api,
@@ -26,6 +26,7 @@ import type { GroupMetadata, OffsetToCommit } from './transaction.ts';
 
 const endV1 = withVersions(endTxnApi, { max: 4 });
 const offsetsV1 = withVersions(txnOffsetCommitApi, { max: 4 });
+const offsetsByName = withVersions(txnOffsetCommitApi, { max: 5 });
 /** Limits AddPartitionsToTxn to version 3, because later versions are only for requests between brokers. */
 const addPartitions = withVersions(addPartitionsToTxnApi, { max: 3 });
 
@@ -86,9 +87,15 @@ export class CoordinatorRequests {
     const topics = topicsOf(offsets);
     const coordinator = new CoordinatorChannel(this.#cluster, CoordinatorType.GROUP, groupId);
     const commit = async (generationId: number): Promise<void> => {
-      const request = newTxnOffsetCommitRequest({ ...common, generationId, memberId, groupInstanceId, topics });
+      const request = newTxnOffsetCommitRequest({
+        ...common,
+        generationIdOrMemberEpoch: generationId,
+        memberId,
+        groupInstanceId,
+        topics,
+      });
       try {
-        await this.#repeat(coordinator, usesV2 ? txnOffsetCommitApi : offsetsV1, request, ({ topics: results }) =>
+        await this.#repeat(coordinator, usesV2 ? offsetsByName : offsetsV1, request, ({ topics: results }) =>
           results.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode)),
         );
       } catch (error) {
@@ -171,6 +178,7 @@ function topicsOf(offsets: readonly OffsetToCommit[]): ReturnType<typeof newTxnO
   const byTopic = Map.groupBy(offsets, ({ topic }) => topic);
   return [...byTopic].map(([name, entries]) => ({
     name,
+    topicId: ZERO_UUID,
     partitions: entries.map(({ partition, offset, leaderEpoch = -1, metadata = '' }) => ({
       partitionIndex: partition,
       committedOffset: BigInt(offset),

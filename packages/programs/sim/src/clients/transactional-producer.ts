@@ -25,6 +25,7 @@ import {
   newProduceRequest,
   newTxnOffsetCommitRequest,
   newTxnOffsetCommitRequestPartition,
+  newTxnOffsetCommitRequestTopic,
   produceApi,
   txnOffsetCommitApi,
   withVersions,
@@ -41,7 +42,7 @@ const oldApis = {
   commit: withVersions(txnOffsetCommitApi, { max: 4 }),
   end: withVersions(endTxnApi, { max: 4 }),
 };
-const newApis = { produce: produceApi, commit: txnOffsetCommitApi, end: endTxnApi };
+const newApis = { produce: produceApi, commit: withVersions(txnOffsetCommitApi, { max: 5 }), end: endTxnApi };
 const ACKS_TIMEOUT_MS = 1500;
 
 /**
@@ -185,7 +186,7 @@ export class TransactionalProducer implements Transactor {
     const request = newTxnOffsetCommitRequest({
       ...this.#identity,
       groupId,
-      topics: [{ name, partitions: [partition] }],
+      topics: [newTxnOffsetCommitRequestTopic({ name, partitions: [partition] })],
     });
     const response = await this.#send(this.#groupOf(groupId), this.#apis.commit, request, ({ topics }) => {
       return topics[0]?.partitions[0];

@@ -1,8 +1,8 @@
 /**
- * DeleteGroups (42), versions 0-2: deletes empty groups with their committed offsets, and the persisted state of share
+ * DeleteGroups (42), versions 0-3: deletes empty groups with their committed offsets, and the persisted state of share
  * groups.
  *
- * v2 flexible.
+ * v2 flexible; v3 an error message for each group.
  */
 import { deleteGroupsApi, ErrorCode, newDeletableGroupResult, newDeleteGroupsResponse } from '@skarab/protocol';
 import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
@@ -16,7 +16,7 @@ export const deleteGroupsHandler = (groups: GroupCoordinatorHost, persister: Sha
     const authorized = context.authorizedAmong('DELETE', 'GROUP', names);
     const unauthorized = names
       .filter((groupId) => !authorized.has(groupId))
-      .map((groupId) => ({ groupId, errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED }));
+      .map((groupId) => newDeletableGroupResult({ groupId, errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED }));
     const allowed = names.filter((groupId) => authorized.has(groupId));
 
     const states = await handleEach(

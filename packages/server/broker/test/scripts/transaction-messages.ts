@@ -97,8 +97,6 @@ export function commitOffset(
   return newTxnOffsetCommitRequest({
     ...producer,
     groupId,
-    generationId: -1,
-    memberId: '',
     ...fields,
     topics: partitions.map(([name, partitionIndex, offset, metadata = 'm']) =>
       newTxnOffsetCommitRequestTopic({

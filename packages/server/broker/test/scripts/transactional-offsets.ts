@@ -81,14 +81,14 @@ async function old(r: Recorder): Promise<void> {
     'offsets of an unknown generation',
     commitApi,
     3,
-    commitOffset(p, group, [[TOPIC, 0, 1]], { generationId: 5, memberId: 'm' }),
+    commitOffset(p, group, [[TOPIC, 0, 1]], { generationIdOrMemberEpoch: 5, memberId: 'm' }),
   );
 
   await r.call(
     'offsets of an unknown group, with a generation',
     commitApi,
     3,
-    commitOffset(p, 'txn-group-none', [[TOPIC, 0, 1]], { generationId: 5 }),
+    commitOffset(p, 'txn-group-none', [[TOPIC, 0, 1]], { generationIdOrMemberEpoch: 5 }),
   );
 
   await r.call(

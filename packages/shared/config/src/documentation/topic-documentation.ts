@@ -11,6 +11,7 @@ export const topicDocumentation: Documentation<TopicConfigValues> = {
   'compression.zstd.level': 'Level at which the broker compresses with zstd; higher is smaller but slower.',
   'delete.retention.ms':
     'Milliseconds for which compaction keeps tombstones, so that consumers can still read the deletions.',
+  'errors.deadletterqueue.group.enable': 'Whether share groups may use this topic as their dead letter queue.',
   'file.delete.delay.ms':
     'Milliseconds for which the files of a deleted segment stay on disk, so that reads in flight can finish.',
   'flush.messages': 'Number of records appended to a partition before the broker flushes it to disk with fsync.',
@@ -27,6 +28,7 @@ export const topicDocumentation: Documentation<TopicConfigValues> = {
   'local.retention.ms':
     'Milliseconds for which segments stay on local disks when remote storage is enabled; -2 uses retention.ms.',
   'max.compaction.lag.ms': 'Maximum milliseconds before a new record becomes eligible for compaction.',
+  'max.decompressed.message.bytes': 'Maximum bytes of one record of a compressed batch after decompression.',
   'max.message.bytes': 'Maximum bytes of a record batch after compression; the broker rejects larger batches.',
   'message.timestamp.after.max.ms':
     'Maximum milliseconds that a CreateTime timestamp may be ahead of the broker clock; later records are rejected.',
@@ -39,6 +41,10 @@ export const topicDocumentation: Documentation<TopicConfigValues> = {
   'min.compaction.lag.ms': 'Milliseconds for which a new record is exempt from compaction.',
   'min.insync.replicas': 'Number of in-sync replicas required for writes with acks=all; with fewer, such writes fail.',
   preallocate: 'Whether a new segment file is allocated at its full size instead of growing with each append.',
+  'remote.copy.lag.bytes':
+    'Bytes of newer local data after which a segment is copied to remote storage; -1 uses local.retention.bytes.',
+  'remote.copy.lag.ms':
+    'Milliseconds after its newest record at which a segment is copied to remote storage; -1 uses local.retention.ms.',
   'remote.log.copy.disable': 'Stops copying segments to remote storage; segments already copied remain readable.',
   'remote.log.delete.on.disable':
     'Whether disabling remote.storage.enable also deletes the data of the topic from remote storage.',

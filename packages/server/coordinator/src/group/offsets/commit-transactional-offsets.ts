@@ -5,7 +5,6 @@
  * identify their member, so the member is optional, and the state of a classic group does not matter. Source:
  * OffsetMetadataManager.commitTransactionalOffset.
  */
-import { ZERO_UUID } from '@skarab/base';
 import {
   ErrorCode,
   newTxnOffsetCommitResponse,
@@ -20,43 +19,45 @@ import type { ShardDependencies } from '../shard-dependencies.ts';
 import { CommitRecords } from './commit-records.ts';
 import { offsetFromRequest } from './offset-and-metadata.ts';
 
+/** From this version on, producers know GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH (KIP-1319). */
+const GROUP_ERRORS_MIN_VERSION = 6;
+
 /**
  * Decides a TxnOffsetCommit, whose records belong to the producer's transaction. A commit from a client that is not a
  * group member creates the group if it is missing.
  */
 export function commitTransactionalOffsets(
-  { registry, config, topics: { image } }: Pick<ShardDependencies, 'registry' | 'config' | 'topics'>,
+  { registry, config }: Pick<ShardDependencies, 'registry' | 'config'>,
   request: TxnOffsetCommitRequest,
   apiVersion: number,
   nowMs: number,
 ): Verdict<TxnOffsetCommitResponse, GroupRecord> {
-  const { groupId, memberId, groupInstanceId, generationId } = request;
-  if (registry.get(groupId) === undefined && generationId >= 0) return rejected(ErrorCode.ILLEGAL_GENERATION);
+  const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch } = request;
+  if (registry.get(groupId) === undefined && generationIdOrMemberEpoch >= 0)
+    return rejected(forVersion(ErrorCode.GROUP_ID_NOT_FOUND, apiVersion));
   const group = registry.getOrCreateSimple(groupId);
-  const identity = { memberId, groupInstanceId, generationIdOrMemberEpoch: generationId };
+  const identity = { memberId, groupInstanceId, generationIdOrMemberEpoch };
   const origin: CommitOrigin = { ...identity, isTransactional: true, apiVersion };
   const error = group.validateOffsetCommit(origin);
-  if (error !== ErrorCode.NONE) return rejected(forProducer(error));
+  if (error !== ErrorCode.NONE) return rejected(forVersion(error, apiVersion));
 
   const commit = new CommitRecords(group, origin, config.offsetMetadataMaxBytes);
-  const topics = request.topics.map(({ name, partitions }) => ({
+  const topics = request.topics.map(({ topicId, name, partitions }) => ({
+    topicId,
     name,
     partitions: partitions.map((partition) => {
       const { partitionIndex } = partition;
-      const topicId = image.topicByName(name)?.id ?? ZERO_UUID;
-      const offset = offsetFromRequest(partition, ZERO_UUID, nowMs, null);
+      const offset = offsetFromRequest(partition, topicId, nowMs, null);
       const errorCode = commit.add(name, topicId, partitionIndex, offset);
       return newTxnOffsetCommitResponsePartition({ partitionIndex, errorCode });
     }),
   }));
-  if (commit.rejection !== ErrorCode.NONE) return rejected(forProducer(commit.rejection));
+  if (commit.rejection !== ErrorCode.NONE) return rejected(forVersion(commit.rejection, apiVersion));
   return decided(commit.records, newTxnOffsetCommitResponse({ topics }));
 }
 
-/**
- * Replaces STALE_MEMBER_EPOCH with ILLEGAL_GENERATION, because transactional producers know nothing about member
- * epochs.
- */
-function forProducer(error: ErrorCode): ErrorCode {
-  return error === ErrorCode.STALE_MEMBER_EPOCH ? ErrorCode.ILLEGAL_GENERATION : error;
+/** Replaces the errors that older producers do not know with ILLEGAL_GENERATION. */
+function forVersion(error: ErrorCode, apiVersion: number): ErrorCode {
+  const isNew = error === ErrorCode.STALE_MEMBER_EPOCH || error === ErrorCode.GROUP_ID_NOT_FOUND;
+  return isNew && apiVersion < GROUP_ERRORS_MIN_VERSION ? ErrorCode.ILLEGAL_GENERATION : error;
 }

@@ -1,22 +1,18 @@
-/**
- * Prepares a TxnOffsetCommit for the coordinator: removes partitions that are unknown or not authorized.
- *
- * Source: KafkaApis.handleTxnOffsetCommitRequest, TxnOffsetCommitResponse.Builder.
- */
+/** Prepares a TxnOffsetCommit for the coordinator. */
 import {
   ErrorCode,
   newTxnOffsetCommitResponse,
   type TxnOffsetCommitRequest,
-  type TxnOffsetCommitRequestPartition,
-  type TxnOffsetCommitRequestTopic,
   type TxnOffsetCommitResponse,
   type TxnOffsetCommitResponseTopic,
 } from '@skarab/protocol';
-import { mergeTopic } from './merge-topic.ts';
+import { checkCommitTopics } from './commit-topics.ts';
 import type { TopicPermission, TopicsView } from './topics-view.ts';
 
 /** Producers before this version do not know COORDINATOR_LOAD_IN_PROGRESS. */
 const LOADING_ERROR_MIN_VERSION = 2;
+/** From this version on, requests identify topics by ID (KIP-1319). */
+const TOPIC_ID_MIN_VERSION = 6;
 
 /** The request to forward to the coordinator, and a function that completes the coordinator's response. */
 interface TxnOffsetCommitPlan {
@@ -39,33 +35,11 @@ export function planTxnOffsetCommit(
   view: TopicsView,
   mayRead: TopicPermission,
 ): TxnOffsetCommitPlan {
-  const forwarded: TxnOffsetCommitRequestTopic[] = [];
-  const responseTopics = new Map<string, TxnOffsetCommitResponseTopic>();
-  const reject = (name: string, rejected: readonly TxnOffsetCommitRequestPartition[], errorCode: ErrorCode): void => {
-    const partitions = rejected.map(({ partitionIndex }) => ({ partitionIndex, errorCode }));
-    mergeTopic(responseTopics, name, { name, partitions });
-  };
-
-  for (const { name, partitions } of request.topics) {
-    const count = view.partitionCount(name) ?? 0;
-    const exists = ({ partitionIndex }: TxnOffsetCommitRequestPartition): boolean =>
-      partitionIndex >= 0 && partitionIndex < count;
-    const known = partitions.filter(exists);
-    if (!mayRead(name)) {
-      reject(name, partitions, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-      continue;
-    }
-    const unknown = partitions.filter((partition) => !exists(partition));
-    if (unknown.length > 0) reject(name, unknown, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-    if (known.length > 0) forwarded.push({ name, partitions: known });
-  }
-
+  const checked = checkCommitTopics(request.topics, apiVersion >= TOPIC_ID_MIN_VERSION, view, mayRead);
   return {
-    forward: forwarded.length === 0 ? null : { ...request, topics: forwarded },
+    forward: checked.accepted.length === 0 ? null : { ...request, topics: checked.accepted },
     finish: (response) => {
-      const committed = response?.topics ?? [];
-      if (responseTopics.size > 0) for (const topic of committed) mergeTopic(responseTopics, topic.name, topic);
-      const topics = responseTopics.size > 0 ? [...responseTopics.values()] : committed;
+      const topics = checked.withRejected(response?.topics ?? []);
       return newTxnOffsetCommitResponse({
         topics: apiVersion < LOADING_ERROR_MIN_VERSION ? topics.map(withoutLoadingError) : topics,
       });

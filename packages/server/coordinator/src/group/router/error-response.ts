@@ -9,6 +9,7 @@ import {
   newConsumerGroupDescribeResponse,
   newConsumerGroupDescribeResponseDescribedGroup,
   newConsumerGroupHeartbeatResponse,
+  newDeletableGroupResult,
   newDeleteGroupsResponse,
   newDescribeGroupsResponse,
   newDescribeGroupsResponseDescribedGroup,
@@ -80,7 +81,7 @@ const errorResponses: ErrorResponses = {
     }),
   listGroups: (_request, errorCode) => newListGroupsResponse({ errorCode }),
   deleteGroups: ({ groupsNames }, errorCode) =>
-    newDeleteGroupsResponse({ results: groupsNames.map((groupId) => ({ groupId, errorCode })) }),
+    newDeleteGroupsResponse({ results: groupsNames.map((groupId) => newDeletableGroupResult({ groupId, errorCode })) }),
 };
 
 export function errorResponse<K extends GroupRequestKind>(
@@ -114,7 +115,8 @@ function offsetCommitError({ topics }: OffsetCommitRequest, errorCode: ErrorCode
 
 function txnOffsetCommitError({ topics }: TxnOffsetCommitRequest, errorCode: ErrorCode): TxnOffsetCommitResponse {
   return newTxnOffsetCommitResponse({
-    topics: topics.map(({ name, partitions }) => ({
+    topics: topics.map(({ topicId, name, partitions }) => ({
+      topicId,
       name,
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
     })),

@@ -66,7 +66,7 @@ export function deleteGroups(router: GroupRouter, { request, reply, nowMs }: Cal
       (error, deleted) => {
         waiting--;
         const errorCode = writeErrorToResponse(error);
-        for (const result of deleted ?? ids.map((groupId) => ({ groupId, errorCode })))
+        for (const result of deleted ?? ids.map((groupId) => ({ groupId, errorCode, errorMessage: null })))
           results.set(result.groupId, result);
         respondWhenComplete();
       },

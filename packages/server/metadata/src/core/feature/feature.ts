@@ -2,7 +2,7 @@
  * Defines the production features other than `metadata.version`: their levels, the dependencies of each level, and the
  * default levels for new clusters.
  *
- * Source: org.apache.kafka.server.common.Feature and its FeatureVersion enums of 4.3.1; KIP-584, KIP-1022.
+ * Source: org.apache.kafka.server.common.Feature and its FeatureVersion enums; KIP-584, KIP-1022.
  */
 import { KafkaError } from '@skarab/base';
 import {
@@ -27,7 +27,7 @@ interface FeatureLevel {
   readonly dependencies: Readonly<Record<string, number>>;
 }
 
-/** A feature and its levels, in ascending order. All the levels are stable in Kafka 4.3.1. */
+/** A feature and its levels, in ascending order. All the levels are stable. */
 export interface Feature {
   readonly name: string;
   readonly levels: readonly FeatureLevel[];
@@ -45,7 +45,7 @@ export const PRODUCTION_FEATURES: readonly Feature[] = [
   { name: 'transaction.version', levels: [level(0, 7), level(1, 24), level(2, 24)] },
   { name: 'group.version', levels: [level(0, 7), level(1, 22)] },
   { name: ELR_VERSION_FEATURE, levels: [level(0, 7), level(1, 26, { [METADATA_VERSION_FEATURE]: 23 })] },
-  { name: 'share.version', levels: [level(0, 7), level(1, 28)] },
+  { name: 'share.version', levels: [level(0, 7), level(1, 28), level(2, 31)] },
   { name: 'streams.version', levels: [level(0, 7), level(1, 29)] },
 ];
 

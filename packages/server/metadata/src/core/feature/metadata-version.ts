@@ -2,7 +2,7 @@
  * The levels of `metadata.version` that this software supports, and the capabilities of each.
  *
  * Levels are plain numbers everywhere. Only this file maps them to capabilities.
- * Source: org.apache.kafka.server.common.MetadataVersion of 4.3.1; KIP-778.
+ * Source: org.apache.kafka.server.common.MetadataVersion; KIP-778.
  */
 import { KafkaError } from '@skarab/base';
 
@@ -53,14 +53,17 @@ const ROWS: readonly Row[] = [
   row(29, '4.2', 'IV1', false),
   row(30, '4.3', 'IV0', true),
   row(31, '4.4', 'IV0', false),
+  row(32, '4.4', 'IV1', true),
+  row(33, '4.4', 'IV2', true),
+  row(34, '4.5', 'IV0', false),
 ];
 
 /** The oldest supported level. */
 export const MINIMUM_METADATA_VERSION = 7;
 /** The newest stable level. */
-export const LATEST_PRODUCTION_METADATA_VERSION = 30;
+export const LATEST_PRODUCTION_METADATA_VERSION = 33;
 /** The newest level; those above the production level require `unstable.feature.versions.enable`. */
-export const LATEST_TESTING_METADATA_VERSION = 31;
+export const LATEST_TESTING_METADATA_VERSION = 34;
 
 const rowOf = (level: number): Row | undefined => ROWS[level - MINIMUM_METADATA_VERSION];
 const nameOf = (entry: Row): string => `${entry.release}-${entry.iv}`;
@@ -92,7 +95,9 @@ export function isProductionMetadataVersion(level: number): boolean {
 export function parseMetadataVersion(text: string, unstableAllowed = false): number {
   const segments = text.split('.');
   const key = segments.length <= 2 ? text : segments.slice(0, 2).join('.');
-  const entry = ROWS.find((r) => nameOf(r) === key) ?? ROWS.findLast((r) => r.release === key && r.level <= 30);
+  const entry =
+    ROWS.find((r) => nameOf(r) === key) ??
+    ROWS.findLast((r) => r.release === key && isProductionMetadataVersion(r.level));
   if (entry === undefined || (!unstableAllowed && !isProductionMetadataVersion(entry.level))) {
     const last = unstableAllowed ? LATEST_TESTING_METADATA_VERSION : LATEST_PRODUCTION_METADATA_VERSION;
     const supported = ROWS.filter((r) => r.level <= last).map(nameOf);

@@ -42,6 +42,10 @@ export const authenticationDocumentation = {
     'Milliseconds before a failed request to the OAuth identity provider is first retried; later delays are longer.',
   'sasl.mechanism.controller.protocol': 'SASL mechanism with which nodes authenticate to controllers.',
   'sasl.mechanism.inter.broker.protocol': 'SASL mechanism with which brokers authenticate to each other.',
+  'sasl.oauthbearer.allow.unverified.audience':
+    'Whether tokens for any audience are accepted if sasl.oauthbearer.expected.audience is not set.',
+  'sasl.oauthbearer.allow.unverified.issuer':
+    'Whether tokens of any issuer are accepted if sasl.oauthbearer.expected.issuer is not set.',
   'sasl.oauthbearer.assertion.algorithm': 'Algorithm that signs the JWT assertions sent to the identity provider.',
   'sasl.oauthbearer.assertion.claim.aud': 'Audience (aud) of JWT assertions.',
   'sasl.oauthbearer.assertion.claim.exp.seconds': 'Seconds after its creation at which a JWT assertion expires (exp).',

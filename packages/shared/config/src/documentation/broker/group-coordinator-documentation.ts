@@ -8,6 +8,7 @@ import { groupDocumentation } from '../group-documentation.ts';
  */
 export const groupCoordinatorDocumentation = {
   'group.consumer.assignment.interval.ms': groupDocumentation['consumer.assignment.interval.ms'],
+  'group.consumer.assignor.offload.enable': groupDocumentation['consumer.assignor.offload.enable'],
   'group.consumer.assignors':
     'Assignors that consumer groups can use to distribute partitions; the first one is the default.',
   'group.consumer.heartbeat.interval.ms': groupDocumentation['consumer.heartbeat.interval.ms'],
@@ -38,7 +39,10 @@ export const groupCoordinatorDocumentation = {
   'group.max.size': 'Maximum number of members in a classic group.',
   'group.min.session.timeout.ms':
     'Minimum session timeout in milliseconds that a member of a classic group can request.',
+  'group.streams.acceptable.recovery.lag': groupDocumentation['streams.acceptable.recovery.lag'],
   'group.streams.assignment.interval.ms': groupDocumentation['streams.assignment.interval.ms'],
+  'group.streams.assignor.offload.enable': groupDocumentation['streams.assignor.offload.enable'],
+  'group.streams.assignors': 'Assignors that streams groups can use; the first is the default.',
   'group.streams.heartbeat.interval.ms': groupDocumentation['streams.heartbeat.interval.ms'],
   'group.streams.initial.rebalance.delay.ms': groupDocumentation['streams.initial.rebalance.delay.ms'],
   'group.streams.max.assignment.interval.ms': 'Upper limit for streams.assignment.interval.ms, in milliseconds.',
@@ -46,11 +50,19 @@ export const groupCoordinatorDocumentation = {
   'group.streams.max.session.timeout.ms': 'Upper limit for streams.session.timeout.ms, in milliseconds.',
   'group.streams.max.size': 'Maximum number of members in a streams group.',
   'group.streams.max.standby.replicas': 'Upper limit for streams.num.standby.replicas.',
+  'group.streams.max.warmup.replicas': 'Largest value of streams.num.warmup.replicas that a group can set.',
   'group.streams.min.assignment.interval.ms': 'Lower limit for streams.assignment.interval.ms, in milliseconds.',
   'group.streams.min.heartbeat.interval.ms': 'Lower limit for streams.heartbeat.interval.ms, in milliseconds.',
   'group.streams.min.session.timeout.ms': 'Lower limit for streams.session.timeout.ms, in milliseconds.',
+  'group.streams.min.task.offset.interval.ms':
+    'Smallest value of streams.task.offset.interval.ms that a group can set.',
   'group.streams.num.standby.replicas': groupDocumentation['streams.num.standby.replicas'],
+  'group.streams.num.warmup.replicas': groupDocumentation['streams.num.warmup.replicas'],
+  'group.streams.rack.aware.assignment.tags': groupDocumentation['streams.rack.aware.assignment.tags'],
   'group.streams.session.timeout.ms': groupDocumentation['streams.session.timeout.ms'],
+  'group.streams.task.offset.interval.ms': groupDocumentation['streams.task.offset.interval.ms'],
+  'group.streams.topology.description.plugin.class':
+    'Class that stores the topology descriptions of streams groups; without it, none are collected.',
   'offset.metadata.max.bytes': 'Maximum bytes of metadata that a client can commit with an offset.',
   'offsets.commit.timeout.ms': 'Milliseconds after which an offset commit fails if the replicas have not stored it.',
   'offsets.load.buffer.size':

@@ -57,6 +57,7 @@ export const logDocumentation = {
   'log.roll.ms': topicDocumentation['segment.ms'],
   'log.segment.bytes': topicDocumentation['segment.bytes'],
   'log.segment.delete.delay.ms': topicDocumentation['file.delete.delay.ms'],
+  'max.decompressed.message.bytes': topicDocumentation['max.decompressed.message.bytes'],
   'message.max.bytes': topicDocumentation['max.message.bytes'],
   'num.recovery.threads.per.data.dir':
     'Threads per log directory that recover logs at startup and flush them at shutdown.',

@@ -9,6 +9,10 @@ export const remoteStorageDocumentation = {
     'Bytes of a partition to keep on local disks when remote storage is enabled; -2 uses log.retention.bytes.',
   'log.local.retention.ms':
     'Milliseconds for which segments stay on local disks when remote storage is enabled; -2 uses log.retention.ms.',
+  'log.remote.copy.lag.bytes':
+    'Bytes of newer local data after which a segment is copied to remote storage; -1 uses log.local.retention.bytes.',
+  'log.remote.copy.lag.ms':
+    'Milliseconds after its newest record at which a segment is copied to remote storage; -1 uses log.local.retention.ms.',
   'remote.fetch.max.wait.ms':
     'Maximum milliseconds that a consumer waits for a response when it reads from remote storage.',
   'remote.list.offsets.request.timeout.ms': 'Milliseconds after which an offset look-up in remote storage fails.',

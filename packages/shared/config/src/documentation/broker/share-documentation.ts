@@ -7,9 +7,15 @@ import { groupDocumentation } from '../group-documentation.ts';
  * same description as that group configuration.
  */
 export const shareDocumentation = {
+  'errors.deadletterqueue.auto.create.topics.enable':
+    'Whether the broker creates the missing dead letter queue of a share group.',
+  'errors.deadletterqueue.topic.name.prefix':
+    'Prefix that the name of the dead letter queue of a share group must have; empty allows any name.',
   'group.share.assignment.interval.ms': groupDocumentation['share.assignment.interval.ms'],
+  'group.share.assignor.offload.enable': groupDocumentation['share.assignor.offload.enable'],
   'group.share.assignors': 'Assignor that distributes partitions in share groups.',
   'group.share.delivery.count.limit': groupDocumentation['share.delivery.count.limit'],
+  'group.share.dlq.manager.class.name': 'Class that appends the records of share groups to their dead letter queues.',
   'group.share.heartbeat.interval.ms': groupDocumentation['share.heartbeat.interval.ms'],
   'group.share.initialize.retry.interval.ms':
     'Milliseconds before a failed initialization of share group state is retried.',
