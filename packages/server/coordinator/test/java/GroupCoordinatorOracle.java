@@ -267,8 +267,7 @@ public class GroupCoordinatorOracle {
         AbstractConfig values = new AbstractConfig(definition, properties, false);
         GroupCoordinatorConfig config = new GroupCoordinatorConfig(values);
         ShareGroupConfig shareConfig = new ShareGroupConfig(values);
-        GroupConfigManager groupConfigs =
-            new GroupConfigManager(config.extractGroupConfigMap(shareConfig), config, shareConfig);
+        GroupConfigManager groupConfigs = new GroupConfigManager(config, shareConfig);
         GroupCoordinatorMetrics metrics = new GroupCoordinatorMetrics();
         runtime = new CoordinatorRuntime.Builder<GroupCoordinatorShard, CoordinatorRecord>()
             .withTime(time)
@@ -290,7 +289,7 @@ public class GroupCoordinatorOracle {
             .build();
         service = new GroupCoordinatorService(
             new LogContext(), config, runtime, metrics, groupConfigs, silent(Persister.class), timer,
-            silent(PartitionMetadataClient.class));
+            silent(PartitionMetadataClient.class), Optional.ofNullable(config.streamsGroupTopologyDescriptionPlugin(Map.of())), time);
         service.startup(() -> 1);
         if (image != MetadataImage.EMPTY)
             updateImage(new MetadataDelta.Builder().setImage(image).build());
@@ -476,7 +475,7 @@ public class GroupCoordinatorOracle {
             case "streamsGroupHeartbeat" -> respond(token,
                 service.streamsGroupHeartbeat(context, new StreamsGroupHeartbeatRequestData(bytes, (short) 0)).thenApply(result -> result.data()), 0);
             case "streamsGroupDescribe" -> respond(token,
-                service.streamsGroupDescribe(context, new StreamsGroupDescribeRequestData(bytes, (short) 0).groupIds())
+                service.streamsGroupDescribe(context, new StreamsGroupDescribeRequestData(bytes, (short) 0).groupIds(), false)
                     .thenApply(groups -> new StreamsGroupDescribeResponseData().setGroups(groups)), 0);
             case "listGroups" -> respond(token, service.listGroups(context, new ListGroupsRequestData(bytes, (short) 5)), 5);
             case "deleteGroups" -> respond(token,
