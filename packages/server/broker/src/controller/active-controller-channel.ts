@@ -54,7 +54,7 @@ export class ActiveControllerChannel implements ControllerChannel {
 
   call<Request, Response extends { readonly errorCode?: ErrorCode }>(
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
   ): Promise<Response> {
     if (this.#pendingCount >= MAX_PENDING) return Promise.reject(new ApiError(ErrorCode.REQUEST_TIMED_OUT));
     const deadlineMs = this.#options.clock.monotonicMs() + this.#options.timeoutMs;
@@ -90,7 +90,7 @@ export class ActiveControllerChannel implements ControllerChannel {
 
   async #send<Request, Response extends { readonly errorCode?: ErrorCode }>(
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     deadlineMs: number,
   ): Promise<Response> {
     const { clock, logger, retryBackoffMs, attemptTimeoutMs } = this.#options;

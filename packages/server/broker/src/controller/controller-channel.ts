@@ -18,7 +18,7 @@ export interface ControllerChannel {
    */
   call<Request, Response extends { readonly errorCode?: ErrorCode }>(
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
   ): Promise<Response>;
 }
 

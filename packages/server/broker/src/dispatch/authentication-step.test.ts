@@ -94,7 +94,7 @@ async function exchange<Request>(
   socket: Socket,
   api: Api<Request, unknown>,
   version: number,
-  request: Request,
+  request: NoInfer<Request>,
 ): Promise<Buffer> {
   const header = { requestApiKey: api.key, requestApiVersion: version, correlationId: 7, clientId: 'test' };
   socket.write(Buffer.concat(encodeRequestFrame(header, api.encodeRequest, request) as Uint8Array[]));

@@ -34,7 +34,7 @@ export class LocalClient {
    */
   async call<Request extends object, Response extends object>(
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
   ): Promise<Response | null> {
     const served = this.#apis.get(api.key);
     if (served === undefined) throw new StateError(`the API ${api.name} is not served`);

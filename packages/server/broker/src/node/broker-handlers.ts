@@ -166,6 +166,7 @@ export function brokerHandlers(deps: BrokerHandlerDependencies): AnyApiHandler[]
     saslHandshakeHandler,
     saslAuthenticateHandler,
     apiVersionsHandler({
+      identity: { clusterId, nodeId },
       advertised: () => deps.apis.advertised(),
       ...featureVersions(config.current, () => metadata.image, deps.kraftVersion),
     }),

@@ -7,6 +7,7 @@ import {
   ApiKey,
   type ApiVersionsResponse,
   apiCodecs,
+  type MetadataResponse,
   newApiVersionsRequest,
   newMetadataRequest,
   Reader,
@@ -43,12 +44,12 @@ async function known(r: Recorder): Promise<void> {
   await r.call<ApiVersionsResponse>(
     'known versions',
     api,
-    [0, 4],
+    [0, 5],
     (version) => newApiVersionsRequest(version >= 3 ? client : {}),
     { show: withoutTable },
   );
 
-  await r.call<ApiVersionsResponse>('no software name', api, [3, 4], newApiVersionsRequest(), { show: withoutTable });
+  await r.call<ApiVersionsResponse>('no software name', api, [3, 5], newApiVersionsRequest(), { show: withoutTable });
   await r.call<ApiVersionsResponse>(
     'a bad software name',
     api,
@@ -66,8 +67,35 @@ async function known(r: Recorder): Promise<void> {
   );
 }
 
+async function identities(r: Recorder): Promise<void> {
+  const connection = await r.client('identity');
+  const { clusterId, brokers } = await connection.call<MetadataResponse>(
+    ApiKey.METADATA,
+    2,
+    newMetadataRequest({ topics: [] }),
+  );
+  const { nodeId } = brokers[0]!;
+  const cases = {
+    'the right cluster and node': { clusterId, nodeId },
+    'another cluster': { clusterId: 'other', nodeId },
+    'another node': { clusterId, nodeId: nodeId + 1 },
+    'only a cluster': { clusterId },
+    'only a node': { nodeId },
+  };
+  for (const [title, expected] of Object.entries(cases))
+    await r.call<ApiVersionsResponse>(
+      title,
+      ApiKey.API_VERSIONS,
+      5,
+      newApiVersionsRequest({ ...client, ...expected }),
+      {
+        show: ({ errorCode, apiKeys }) => ({ errorCode, hasApis: apiKeys.length > 0 }),
+      },
+    );
+}
+
 async function unknownVersions(r: Recorder): Promise<void> {
-  for (const version of [5, 32767, -1]) {
+  for (const version of [6, 32767, -1]) {
     const connection = await r.client(`unknown ${version}`);
     const response = connection.responseTo(4711, `ApiVersions v${version}`, 3_000).then(
       (frame) => {
@@ -114,6 +142,7 @@ export const apiVersionsScript: Script = {
   name: 'api-versions',
   run: async (r) => {
     await known(r);
+    await identities(r);
     await unknownVersions(r);
     await unserved(r);
   },

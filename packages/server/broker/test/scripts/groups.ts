@@ -190,7 +190,7 @@ async function endings(r: Recorder, { memberId }: { memberId: string }): Promise
   await remove('delete an offset of an unknown group', { groupId: 'groups-nobody' });
   await remove('delete an offset of an empty group ID', { groupId: '' });
   const drop = (title: string, ...groupsNames: string[]): Promise<unknown> =>
-    r.call(title, ApiKey.DELETE_GROUPS, [0, 2], newDeleteGroupsRequest({ groupsNames }));
+    r.call(title, ApiKey.DELETE_GROUPS, [0, 3], newDeleteGroupsRequest({ groupsNames }));
   await drop('delete a group with members', GROUP);
   await drop('delete an unknown group', 'groups-nobody');
   await drop('delete an empty group ID', '');

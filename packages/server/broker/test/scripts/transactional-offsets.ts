@@ -1,7 +1,8 @@
 /**
- * AddOffsetsToTxn v0–v4 and TxnOffsetCommit v0–v5, and the offsets that are visible during a transaction; part of the
+ * AddOffsetsToTxn v0–v4 and TxnOffsetCommit v0–v6, and the offsets that are visible during a transaction; part of the
  * transactions script.
  */
+import { type Uuid, ZERO_UUID } from '@skarab/base';
 import {
   ApiKey,
   type EndTxnResponse,
@@ -27,7 +28,7 @@ function offsets(groupId: string, requireStable: boolean) {
 
 /** Commits offsets within transactions, for transaction version 1 and 2. */
 export async function transactionalOffsets(r: Recorder): Promise<void> {
-  await makeTopic(r, TOPIC, { partitions: 2 });
+  const topicId = (await makeTopic(r, TOPIC, { partitions: 2 })) as Uuid;
   await r.prepare<FindCoordinatorResponse>(
     ApiKey.FIND_COORDINATOR,
     4,
@@ -36,6 +37,7 @@ export async function transactionalOffsets(r: Recorder): Promise<void> {
   );
   await old(r);
   await recent(r);
+  await byTopicId(r, topicId);
 }
 
 async function old(r: Recorder): Promise<void> {
@@ -150,4 +152,22 @@ async function recent(r: Recorder): Promise<void> {
   await r.call('a new producer aborts', ApiKey.END_TXN, 5, end(next, false));
   await settled(r, p);
   await r.call('stable offsets once the next is aborted', ApiKey.OFFSET_FETCH, 9, offsets(group, true));
+}
+
+async function byTopicId(r: Recorder, topicId: Uuid): Promise<void> {
+  const p = await started(r, 'txn-offsets-ids');
+  const group = 'txn-group-ids';
+  const commit = (title: string, id: Uuid, partition: number, fields: Parameters<typeof commitOffset>[3] = {}) => {
+    const request = commitOffset(p, group, [[TOPIC, partition, 61]], fields);
+    const topics = request.topics.map((topic) => ({ ...topic, topicId: id }));
+    return r.call(title, ApiKey.TXN_OFFSET_COMMIT, 6, { ...request, topics });
+  };
+  await commit('offsets by topic ID, of an unknown group', topicId, 0, { generationIdOrMemberEpoch: 5 });
+  await commit('offsets by topic ID', topicId, 0);
+  await commit('offsets by topic ID, of an unknown partition', topicId, 9);
+  await commit('offsets of an unknown topic ID', 'AAAAAAAAAAAAAAAAAAAAZw' as Uuid, 0);
+  await commit('offsets without a topic ID', ZERO_UUID, 0);
+  await r.call('committing offsets by topic ID', ApiKey.END_TXN, 5, end(p, true));
+  await settled(r, p);
+  await r.call('stable offsets that were committed by topic ID', ApiKey.OFFSET_FETCH, 9, offsets(group, true));
 }

@@ -132,7 +132,7 @@ export class TieredCluster {
 
   async call<Request extends object, Response extends object>(
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     id = this.leader,
   ): Promise<Response> {
     return (await this.run(this.cluster.broker(id).server.localClient.call(api, request)))!;
