@@ -70,3 +70,20 @@ testOnBoth('a consumer reads a topic that was created again from the start', asy
   await broker.produce('again', ['c', 'd', 'e']);
   assert.deepEqual([await next, await read(), await read()], ['c', 'd', 'e']);
 });
+
+testOnBoth('a transaction cannot commit the offset of a deleted topic for its successor', async (broker) => {
+  const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers });
+  await broker.createTopic({ topic: 'reborn' });
+  await broker.produce('reborn', ['a', 'b']);
+  await using producer = kafka.producer({ transactionalId: 'reborn', maxBlockMs: limitMs(500) });
+  const consumer = kafka.consumer({ groupId: 'reborn', autoCommit: false });
+  consumer.assign([{ topic: 'reborn', partition: 0, offset: 0 }]);
+  const { value: batch } = await consumer.batches()[Symbol.asyncIterator]().next();
+  const { next, group, log } = batch!;
+  await consumer.close();
+  await deleteTopic(broker, 'reborn');
+  await broker.createTopic({ topic: 'reborn' });
+
+  const committed = producer.transaction((transaction) => transaction.consumed({ next, group, log }));
+  await assert.rejects(committed, { code: 'UNKNOWN_TOPIC_ID' });
+});

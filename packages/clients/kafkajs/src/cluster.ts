@@ -133,7 +133,7 @@ export class Cluster implements AssignerCluster {
    */
   async send<Request, Response>(
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     nodeId?: number,
     timeoutMs?: number,
   ): Promise<Response> {

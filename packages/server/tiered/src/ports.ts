@@ -61,7 +61,7 @@ export interface TieringCluster {
 
 /** Connections to all brokers, this one included. */
 export interface Brokers {
-  send<Request, Response>(brokerId: number, api: Api<Request, Response>, request: Request): Promise<Response>;
+  send<Request, Response>(brokerId: number, api: Api<Request, Response>, request: NoInfer<Request>): Promise<Response>;
 }
 
 /** A limit for bytes per second. */

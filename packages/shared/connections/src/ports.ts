@@ -64,3 +64,9 @@ export interface ConnectionObserver {
    */
   onResponse(node: string, api: ApiInfo, latencyMs: number, sizeInBytes: number): void;
 }
+
+/** The node that a client expects at an address (KIP-1242). */
+export interface NodeIdentity {
+  readonly clusterId: string;
+  readonly nodeId: number;
+}

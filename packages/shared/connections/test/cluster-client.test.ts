@@ -5,6 +5,7 @@ import { ManualClock } from '@skarab/base/testing';
 import { ClusterClient, type ClusterClientOptions } from '@skarab/connections';
 import {
   ApiKey,
+  describeQuorumApi,
   ErrorCode,
   listGroupsApi,
   type MetadataRequest,
@@ -305,3 +306,15 @@ for (const [result, leaderId, message] of [
     assert.deepEqual(network.requests, ['3 Metadata']);
   });
 }
+
+test('a request that waits for the controller does not delay other requests to the same broker', async () => {
+  const fixture = new Fixture();
+  const { client } = fixture;
+  await fixture.leaderOf('t');
+  const forwarded = [1, 2, 3].map(() => client.sendToAny(describeQuorumApi, { topics: [] }).catch(() => {}));
+  await settle();
+  // On a connection with an earlier request in flight, this response would be out of order.
+  for (const nodeId of [1, 2, 3]) await client.send(nodeId, metadataApi, newMetadataRequest({ topics: [] }));
+  client.close();
+  await Promise.all(forwarded);
+});

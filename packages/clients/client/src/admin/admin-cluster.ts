@@ -85,7 +85,7 @@ export class AdminCluster {
    */
   async send<Request extends object, Response extends object>(
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
   ): Promise<Response> {
     this.checkEndpoint(api);
     return this.repeat(async () => {
@@ -103,7 +103,7 @@ export class AdminCluster {
   /** Like `send`, but throws the response's top-level error. */
   async call<Request extends object, Response extends PossibleFailure>(
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
   ): Promise<Response> {
     const response = await this.send(api, request);
     checkResponse(response.errorCode, response.errorMessage);
@@ -128,12 +128,16 @@ export class AdminCluster {
    *
    * @throws TransportError
    */
-  sendTo<Request, Response>(nodeId: number, api: Api<Request, Response>, request: Request): Promise<Response> {
+  sendTo<Request, Response>(nodeId: number, api: Api<Request, Response>, request: NoInfer<Request>): Promise<Response> {
     return this.repeat(() => this.sendOnce(nodeId, api, request));
   }
 
   /** Sends a request to one node without retries, for callers that retry on their own. */
-  sendOnce<Request, Response>(nodeId: number, api: Api<Request, Response>, request: Request): Promise<Response> {
+  sendOnce<Request, Response>(
+    nodeId: number,
+    api: Api<Request, Response>,
+    request: NoInfer<Request>,
+  ): Promise<Response> {
     return this.cluster.send(nodeId, api, request, this.requestTimeoutMs);
   }
 
@@ -204,7 +208,7 @@ export class AdminCluster {
     const brokers = response.brokers
       .filter(({ isFenced }) => !isFenced)
       .map(({ brokerId, host, port, rack }) => ({ nodeId: brokerId, host, port, rack }));
-    this.cluster.metadata.apply(newMetadataResponse({ brokers }));
+    this.cluster.metadata.apply(newMetadataResponse({ clusterId: response.clusterId, brokers }));
     return response;
   }
 }

@@ -1,6 +1,6 @@
 /** Describes and updates the cluster-wide levels of features such as `metadata.version`. */
 import type { KafkaError } from '@skarab/base';
-import { apiVersionsApi, updateFeaturesApi } from '@skarab/protocol';
+import { apiVersionsApi, newApiVersionsRequest, updateFeaturesApi } from '@skarab/protocol';
 import type { AdminCluster } from './admin-cluster.ts';
 import type { Outcomes } from './outcomes.ts';
 import { checkResponse, errorIn } from './response-errors.ts';
@@ -45,7 +45,7 @@ export async function describeFeatures(
   access: AdminCluster,
   { nodeId }: { readonly nodeId?: number | undefined } = {},
 ): Promise<FeatureSet> {
-  const request = { clientSoftwareName: 'skarab', clientSoftwareVersion: '1' };
+  const request = newApiVersionsRequest({ clientSoftwareName: 'skarab', clientSoftwareVersion: '1' });
   // Describe the cluster first, because that loads the controllers' addresses, which a request to a particular node
   // needs.
   if (nodeId !== undefined) await access.describeCluster();

@@ -106,7 +106,7 @@ export function sendToGroup<Request, Response extends PossibleFailure>(
   access: AdminCluster,
   groupId: string,
   api: Api<Request, Response>,
-  request: Request,
+  request: NoInfer<Request>,
 ): Promise<Response> {
   return requestFromGroup<Response>(access, groupId, async (nodeId) => {
     const response = await access.sendOnce(nodeId, api, request);

@@ -130,7 +130,7 @@ export function describeStreamsGroups(
   { includeAuthorizedOperations = false }: DescribeOptions = {},
 ): Promise<Outcomes<StreamsGroupDescription>> {
   return requestFromCoordinators(access, CoordinatorType.GROUP, groupIds, async (nodeId, those) => {
-    const request = { groupIds: [...those], includeAuthorizedOperations };
+    const request = { groupIds: [...those], includeAuthorizedOperations, includeTopologyDescription: false };
     const { groups } = await access.sendOnce(nodeId, streamsGroupDescribeApi, request);
     return new Map(groups.map((group) => [group.groupId, errorIn(group) ?? descriptionOf(access, nodeId, group)]));
   });

@@ -2,7 +2,7 @@
  * Sends the requests of a transactional producer to its coordinators, and retries them until they succeed or fail
  * permanently.
  */
-import { keepingAlive, systemClock, ZERO_UUID } from '@skarab/base';
+import { keepingAlive, systemClock, type Uuid, ZERO_UUID } from '@skarab/base';
 import { Attempts, type ClusterClient, CoordinatorChannel, CoordinatorType } from '@skarab/connections';
 import {
   type Api,
@@ -29,6 +29,11 @@ const offsetsV1 = withVersions(txnOffsetCommitApi, { max: 4 });
 const offsetsByName = withVersions(txnOffsetCommitApi, { max: 5 });
 /** Limits AddPartitionsToTxn to version 3, because later versions are only for requests between brokers. */
 const addPartitions = withVersions(addPartitionsToTxnApi, { max: 3 });
+
+/**
+ * With the ID of the topic that was read, the offset cannot become that of a new topic with the same name (KIP-1319).
+ */
+export type ReadOffset = OffsetToCommit & { readonly topicId?: string | undefined };
 
 export class CoordinatorRequests {
   readonly #cluster: ClusterClient;
@@ -72,7 +77,7 @@ export class CoordinatorRequests {
 
   async commitOffsets(
     identity: ProducerIdentity,
-    offsets: readonly OffsetToCommit[],
+    offsets: readonly ReadOffset[],
     group: GroupMetadata,
     usesV2: boolean,
   ): Promise<void> {
@@ -85,6 +90,7 @@ export class CoordinatorRequests {
 
     const { memberId = '', groupInstanceId = null } = group;
     const topics = topicsOf(offsets);
+    const newest = topics.some(({ topicId }) => topicId === ZERO_UUID) ? offsetsByName : txnOffsetCommitApi;
     const coordinator = new CoordinatorChannel(this.#cluster, CoordinatorType.GROUP, groupId);
     const commit = async (generationId: number): Promise<void> => {
       const request = newTxnOffsetCommitRequest({
@@ -95,11 +101,11 @@ export class CoordinatorRequests {
         topics,
       });
       try {
-        await this.#repeat(coordinator, usesV2 ? offsetsByName : offsetsV1, request, ({ topics: results }) =>
+        await this.#repeat(coordinator, usesV2 ? newest : offsetsV1, request, ({ topics: results }) =>
           results.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode)),
         );
       } catch (error) {
-        const isStale = error instanceof ApiError && error.code === 'ILLEGAL_GENERATION';
+        const isStale = error instanceof ApiError && ['ILLEGAL_GENERATION', 'STALE_MEMBER_EPOCH'].includes(error.code);
         const next = isStale ? await group.nextGeneration?.(generationId) : undefined;
         if (next === undefined) throw error;
         await commit(next);
@@ -131,7 +137,7 @@ export class CoordinatorRequests {
   #repeat<Request, Response>(
     coordinator: CoordinatorChannel,
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     errorsOf: (response: Response) => readonly ErrorCode[],
   ): Promise<Response> {
     const { settings } = this.#cluster;
@@ -174,11 +180,11 @@ function identityOf({ producerId, producerEpoch }: { producerId: bigint; produce
   return { producerId: Number(producerId), producerEpoch };
 }
 
-function topicsOf(offsets: readonly OffsetToCommit[]): ReturnType<typeof newTxnOffsetCommitRequest>['topics'] {
+function topicsOf(offsets: readonly ReadOffset[]): ReturnType<typeof newTxnOffsetCommitRequest>['topics'] {
   const byTopic = Map.groupBy(offsets, ({ topic }) => topic);
   return [...byTopic].map(([name, entries]) => ({
     name,
-    topicId: ZERO_UUID,
+    topicId: (entries[0]!.topicId as Uuid | undefined) ?? ZERO_UUID,
     partitions: entries.map(({ partition, offset, leaderEpoch = -1, metadata = '' }) => ({
       partitionIndex: partition,
       committedOffset: BigInt(offset),

@@ -88,6 +88,7 @@ export function producerConfig(
       ...settings,
       batchSize,
       maxRequestSize,
+      preferredRack: preferredRackOf(settings),
       maxBatchSize: isIdempotent ? maxBatchSizeOf(settings, options) : batchSize,
       // Keep a topic's metadata as long as records may be pending, because they need the leader of their partition.
       topicMaxIdleMs: Math.max(settings.metadataMaxIdleMs, settings.maxBlockMs, deliveryTimeoutMs),
@@ -111,6 +112,12 @@ function maxBatchSizeOf(
   return options['batchSize'] === undefined
     ? Math.max(batchSize, Math.min(MAX_BATCH_BYTES, maxRequestSize))
     : batchSize;
+}
+
+function preferredRackOf({ rackAwarePartitioning, clientRack }: ProducerSettings): string | undefined {
+  if (!rackAwarePartitioning) return undefined;
+  if (clientRack.trim() === '') throw new ConfigError('rackAwarePartitioning', 'true', 'requires clientRack');
+  return clientRack;
 }
 
 function levelsOf({ gzipLevel, lz4Level, zstdLevel }: ProducerSettings): Record<'gzip' | 'lz4' | 'zstd', number> {

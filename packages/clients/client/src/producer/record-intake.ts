@@ -20,7 +20,7 @@ import { BatchMemory } from '../core/producer/batch-memory.ts';
 import { PartitionQueue } from '../core/producer/partition-queue.ts';
 import { type BatchLimits, ProducerBatch, SINGLE } from '../core/producer/producer-batch.ts';
 import type { Sender } from '../core/producer/sender.ts';
-import { type PartitionerSettings, TopicQueues } from '../core/producer/topic-queues.ts';
+import { type Leaders, type PartitionerSettings, TopicQueues } from '../core/producer/topic-queues.ts';
 import type { SerdeContext, Serializer } from '../serde/serde.ts';
 import { headersOf, type ProducerRecord } from './producer-record.ts';
 import {
@@ -39,6 +39,8 @@ import {
 } from './record-entry.ts';
 
 export interface IntakeSettings extends PartitionerSettings {
+  /** The rack whose leaders get the records without a key; undefined unless the producer is rack-aware. */
+  readonly preferredRack?: string | undefined;
   /** Batches may grow to this size until they are sent. */
   readonly maxBatchSize: number;
   readonly bufferMemory: number;
@@ -75,7 +77,7 @@ interface TopicIntake {
   readonly queues: TopicQueues;
   readonly keyContext: SerdeContext;
   readonly valueContext: SerdeContext;
-  readonly isAvailable: (partition: number) => boolean;
+  readonly leaders: Leaders;
   waiting: WaitingRecord[];
 }
 
@@ -311,11 +313,18 @@ export class RecordIntake {
         `the name of a topic has at most ${MAX_TOPIC_LENGTH} characters`,
       );
     const { metadata } = this.#cluster;
+    const { preferredRack } = this.#settings;
     const topic: TopicIntake = {
       queues: new TopicQueues(name, this.#settings, this.#random),
       keyContext: { topic: name, isKey: true },
       valueContext: { topic: name, isKey: false },
-      isAvailable: (partition) => metadata.leaderOf(name, partition) !== undefined,
+      leaders: {
+        isAvailable: (partition) => metadata.leaderOf(name, partition) !== undefined,
+        isNear:
+          preferredRack === undefined
+            ? undefined
+            : (partition) => metadata.leaderRackOf(name, partition) === preferredRack,
+      },
       waiting: [],
     };
     this.#topics.set(name, topic);
@@ -330,9 +339,9 @@ export class RecordIntake {
   /**
    * Code path: client-produce, step 4 — selects the partition and encodes the record into that partition's open batch.
    */
-  #append({ queues, isAvailable }: TopicIntake, entry: Entry, nowMs: number): void {
+  #append({ queues, leaders }: TopicIntake, entry: Entry, nowMs: number): void {
     const { key, size, timestamp, delivery } = entry;
-    const partition = entry.partition ?? queues.select(entry.partitionKey ?? key, size, isAvailable);
+    const partition = entry.partition ?? queues.select(entry.partitionKey ?? key, size, leaders);
     const queue = queues.partitions[partition]!;
     let batch = queue.last;
 

@@ -44,7 +44,7 @@ export function handleOfCurrent<Key, Value>(
     consumed: checked(async (batch) => {
       const { next, group } = transactions.failingOnError(() => {
         if (batch.group === undefined) throw new StateError('the consumer has no groupId');
-        return { next: batch.next, group: batch.group };
+        return { next: { ...batch.next, topicId: batch.log?.topicId }, group: batch.group };
       });
       await transactions.sendOffsets([next], group);
     }),

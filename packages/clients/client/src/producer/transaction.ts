@@ -41,6 +41,8 @@ export interface OffsetToCommit {
 export interface ConsumedBatch {
   readonly next: OffsetToCommit;
   readonly group: GroupMetadata | undefined;
+  /** @internal Has the ID of the topic that was read. */
+  readonly log?: { readonly topicId: string | undefined };
 }
 
 /**

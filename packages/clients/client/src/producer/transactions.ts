@@ -11,8 +11,8 @@ import type { ClientContext } from '../cluster/client-context.ts';
 import type { ProducerIdentity } from '../core/producer/producer-identity.ts';
 import type { Sender } from '../core/producer/sender.ts';
 import { type TransactionFault, TransactionState, transactionFault } from '../core/producer/transaction-state.ts';
-import { CoordinatorRequests } from './coordinator-requests.ts';
-import type { GroupMetadata, OffsetToCommit } from './transaction.ts';
+import { CoordinatorRequests, type ReadOffset } from './coordinator-requests.ts';
+import type { GroupMetadata } from './transaction.ts';
 
 export interface TransactionSettings {
   readonly transactionalId: string;
@@ -121,7 +121,7 @@ export class Transactions {
     if (this.#state.phase === 'open' || this.#state.phase === 'failed') await this.abort().catch(() => {});
   }
 
-  async sendOffsets(offsets: readonly OffsetToCommit[], group: GroupMetadata): Promise<void> {
+  async sendOffsets(offsets: readonly ReadOffset[], group: GroupMetadata): Promise<void> {
     this.checkOpen();
     if (this.failingOnError(() => offsets.length === 0)) return;
     await this.#runWithin('cannot commit offsets in the transaction', async () => {

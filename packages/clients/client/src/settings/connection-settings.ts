@@ -33,6 +33,11 @@ export const connectionSettings = {
    * With `rebootstrap`, how long metadata requests may fail before the client starts again with the bootstrap servers.
    */
   metadataRecoveryRebootstrapTriggerMs: integer('metadata.recovery.rebootstrap.trigger.ms', 300_000),
+  /**
+   * Whether a new connection names the cluster and the broker that it is meant for. If the address has passed to
+   * another node, the client starts again with the bootstrap servers. Requires `rebootstrap` and Kafka 4.4.
+   */
+  clusterCheck: flag('metadata.cluster.check.enable', true),
   /** Whether the client sends its metrics to brokers that ask for them. */
   metricsPush: flag('enable.metrics.push', true),
 };

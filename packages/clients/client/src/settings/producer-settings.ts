@@ -58,6 +58,13 @@ export const producerSettings = {
   adaptivePartitioning: flag('partitioner.adaptive.partitioning.enable', true),
   /** Whether the partitioner ignores keys, so that records with a key are distributed like records without a key. */
   ignoreKeys: flag('partitioner.ignore.keys', false),
+  /**
+   * Whether records without a key go only to partitions whose leader is in `clientRack`, as long as there is one. This
+   * saves traffic between zones, but the load is even only if the producers are spread evenly over the racks.
+   */
+  rackAwarePartitioning: flag('partitioner.rack.aware', false),
+  /** The rack of this producer, for `rackAwarePartitioning`. */
+  clientRack: text('client.rack', ''),
   /** Makes the producer transactional. A second producer with the same ID fences the first. */
   transactionalId: text('transactional.id', undefined),
   /** How long a transaction may stay open before the coordinator aborts it. */

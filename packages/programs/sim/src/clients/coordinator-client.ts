@@ -36,7 +36,7 @@ export class CoordinatorClient {
    */
   async untilFinal<Request, Response, Result extends { readonly errorCode: ErrorCode }>(
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     read: (response: Response) => Result | undefined,
   ): Promise<Result> {
     return this.#attempts.repeat(async () => {
@@ -55,7 +55,7 @@ export class CoordinatorClient {
   /** Sends a request once; resolves with undefined when there is no response. */
   send<Request, Response>(
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     timeoutMs?: number,
   ): Promise<Response | undefined> {
     return this.#channel.send(api, request, timeoutMs).catch(() => undefined);

@@ -234,7 +234,7 @@ export class TransactionalProducer implements Transactor {
   async #send<Request, Response, Result extends { readonly errorCode: ErrorCode }>(
     coordinator: CoordinatorClient,
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     read: (response: Response) => Result | undefined,
   ): Promise<Result> {
     const { retries } = coordinator;

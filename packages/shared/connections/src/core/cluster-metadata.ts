@@ -31,12 +31,19 @@ interface KnownTopic {
 }
 
 export class ClusterMetadata {
+  #clusterId: string | null = null;
   #brokers: ReadonlyMap<number, Address> = new Map();
+  #racks: ReadonlyMap<number, string | null> = new Map();
   readonly #topics = new Map<string, KnownTopic>();
   /** Leaders that have refused a request, and that no metadata response has confirmed since. */
   readonly #stale = new WeakSet<PartitionLeader>();
   /** Brokers for which a request has failed since the last metadata response. */
   readonly #unavailable = new Set<number>();
+
+  /** Null until the first metadata response. */
+  get clusterId(): string | null {
+    return this.#clusterId;
+  }
 
   get brokerIds(): number[] {
     return [...this.#brokers.keys()];
@@ -44,6 +51,12 @@ export class ClusterMetadata {
 
   addressOf(nodeId: number): Address | undefined {
     return this.#brokers.get(nodeId);
+  }
+
+  /** Returns the rack of a partition's leader; undefined if the leader is unknown or has no rack. */
+  leaderRackOf(topic: string, partition: number): string | undefined {
+    const leader = this.leaderOf(topic, partition);
+    return (leader && this.#racks.get(leader.nodeId)) ?? undefined;
   }
 
   /** Returns the topic's error code from the last metadata response that included the topic, or NONE. */
@@ -109,11 +122,13 @@ export class ClusterMetadata {
   }
 
   /** Applies a metadata response. Returns true if the response names a broker or a leader that was unknown before. */
-  apply({ brokers, topics }: MetadataResponse): boolean {
+  apply({ clusterId, brokers, topics }: MetadataResponse): boolean {
     // A broker that has just started knows no brokers yet.
     if (brokers.length === 0) return false;
     let isNews = brokers.some(({ nodeId }) => !this.#brokers.has(nodeId));
     this.#unavailable.clear();
+    this.#clusterId = clusterId;
+    this.#racks = new Map(brokers.map(({ nodeId, rack }) => [nodeId, rack]));
     this.#brokers = new Map(brokers.map(({ nodeId, host, port }) => [nodeId, { nodeId, host, port }]));
     for (const topic of topics) isNews = this.#applyTopic(topic) || isNews;
     return isNews;

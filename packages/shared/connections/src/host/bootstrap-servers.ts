@@ -5,7 +5,7 @@
  * Source: org.apache.kafka.clients.admin.internals.AdminMetadataManager, KIP-899.
  */
 import { TransportError } from '@skarab/base';
-import type { Address } from '../ports.ts';
+import type { Address, NodeIdentity } from '../ports.ts';
 import { type ChannelSettings, NodeChannel } from './node-channel.ts';
 
 /**
@@ -19,7 +19,8 @@ export type Bootstrap = readonly Address[] | (() => Promise<readonly Address[]>)
  * can connect even after the bootstrap servers have been removed from the cluster.
  */
 export interface SeenBrokers {
-  addresses: readonly Address[];
+  /** An address may pass to another cluster, so each has the identity of its broker, if the client checks that. */
+  addresses: readonly (Address & { readonly identity?: NodeIdentity | undefined })[];
 }
 
 export class BootstrapServers {
@@ -54,7 +55,12 @@ export class BootstrapServers {
     const wanted = new Map([...this.#configured, ...this.#seen.addresses].map((one) => [nameOf(one), one]));
     for (const [node, address] of wanted) {
       if (this.#channels.has(node)) continue;
-      const channel = new NodeChannel({ ...this.#settings, node, address: () => address });
+      const channel = new NodeChannel({
+        ...this.#settings,
+        node,
+        address: () => address,
+        expectedNode: () => this.#expectedAt(node),
+      });
       if (this.#isClosed) channel.close();
       this.#channels.set(node, channel);
     }
@@ -103,6 +109,12 @@ export class BootstrapServers {
   close(): void {
     this.#isClosed = true;
     for (const channel of this.#channels.values()) channel.close();
+  }
+
+  /** A configured address is trusted to lead to the right cluster, whichever node responds there. */
+  #expectedAt(name: string): NodeIdentity | undefined {
+    const hasName = (address: Address): boolean => nameOf(address) === name;
+    return this.#configured.some(hasName) ? undefined : this.#seen.addresses.find(hasName)?.identity;
   }
 
   async #call(find: () => Promise<readonly Address[]>): Promise<void> {

@@ -9,7 +9,7 @@
  *
  * All requests in flight then fail, and the node may or may not have processed them. This class never reconnects.
  * `NodeChannel` does that.
- * Source: org.apache.kafka.clients.NetworkClient, KIP-511 (client name and version).
+ * Source: org.apache.kafka.clients.NetworkClient, KIP-511 (client name and version), KIP-1242 (cluster check).
  */
 import { Buffer } from 'node:buffer';
 import { type Clock, KAFKA_VERSION, type Timer, TransportError } from '@skarab/base';
@@ -32,7 +32,7 @@ import {
 import type { SaslClient } from '@skarab/security';
 import { ApiVersionsTable } from '../core/api-versions-table.ts';
 import { RequestsInFlight } from '../core/requests-in-flight.ts';
-import type { Address, Dialer, SocketChannel } from '../ports.ts';
+import type { Address, Dialer, NodeIdentity, SocketChannel } from '../ports.ts';
 import { SaslSession } from './sasl-session.ts';
 
 export interface ClientConnectionOptions {
@@ -56,6 +56,13 @@ export interface ClientConnectionOptions {
    * resolved.
    */
   readonly openingSignal?: AbortSignal;
+  /**
+   * Returns the node that the address belongs to, if that is known. Any other broker of Kafka 4.4 or later then rejects
+   * the connection, which fails with CONNECT.
+   */
+  readonly expectedNode?: (() => NodeIdentity | undefined) | undefined;
+  /** Called when the node at the address is not the expected one. */
+  readonly onWrongNode?: () => void;
   /** Called with the node's ApiVersions response, which lists its API versions and features. */
   readonly onVersions?: (response: ApiVersionsResponse) => void;
   /** Called when the connection ends after `open` has resolved, unless `close` ended it. */
@@ -95,6 +102,8 @@ const versionsApi: Api<ApiVersionsRequest, ApiVersionsResponse> = {
 const SOFTWARE = { clientSoftwareName: 'skarab', clientSoftwareVersion: KAFKA_VERSION };
 /** The error codes for which a retry would fail in the same way. */
 const PERMANENT: ReadonlySet<string> = new Set(['UNSUPPORTED_VERSION', 'AUTHENTICATION']);
+/** From this version on, ApiVersions can name the expected node. */
+const NODE_CHECK_MIN_VERSION = 5;
 const UNPOOLED: FrameMemory = { acquire: (length) => Buffer.allocUnsafe(length), release: () => {} };
 
 export class ClientConnection {
@@ -135,8 +144,12 @@ export class ClientConnection {
     try {
       await connection.#opened.promise;
       setup.cancel();
-      await connection.#negotiateVersions();
+      const expected = options.expectedNode?.();
+      const version = await connection.#negotiateVersions(expected);
       await connection.#ended(connection.#session?.authenticate());
+      // On a SASL listener, a JVM broker checks the identity only after the authentication.
+      if (connection.#session !== undefined && expected !== undefined && version >= NODE_CHECK_MIN_VERSION)
+        await connection.#negotiateVersions(expected);
     } finally {
       setup.cancel();
       openingSignal?.removeEventListener('abort', abort);
@@ -154,7 +167,7 @@ export class ClientConnection {
 
     const { sasl, requestTimeoutMs, clock } = options;
     if (sasl !== undefined) {
-      const send = <Request, Response>(api: Api<Request, Response>, request: Request): Promise<Response> =>
+      const send = <Request, Response>(api: Api<Request, Response>, request: NoInfer<Request>): Promise<Response> =>
         this.#send(api, this.versionOf(api), request, requestTimeoutMs);
       this.#session = new SaslSession(sasl, address, send, clock, requestTimeoutMs);
     }
@@ -209,7 +222,7 @@ export class ClientConnection {
    */
   async send<Request, Response>(
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     timeoutMs = this.#options.requestTimeoutMs,
   ): Promise<Response> {
     return this.#sendInOrder(api, request, timeoutMs);
@@ -221,7 +234,7 @@ export class ClientConnection {
    */
   async exchange<Request, Response, Result>(
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     timeoutMs: number,
     use: (response: Response) => Result,
   ): Promise<Result> {
@@ -233,7 +246,7 @@ export class ClientConnection {
    *
    * @throws the same errors as `send`.
    */
-  async post<Request>(api: Api<Request, unknown>, request: Request): Promise<void> {
+  async post<Request>(api: Api<Request, unknown>, request: NoInfer<Request>): Promise<void> {
     const pending = this.#session?.pending();
     if (pending !== undefined) await this.#ended(pending);
     if (this.#failure !== undefined) throw this.#failure;
@@ -258,19 +271,27 @@ export class ClientConnection {
     return isRefused ? 'REFUSED' : 'CONNECT';
   }
 
-  async #negotiateVersions(): Promise<void> {
-    const request = newApiVersionsRequest(SOFTWARE);
-    const newest = apiVersionsApi.validVersions.max;
-    let response = await this.#send(versionsApi, newest, request, this.#options.requestTimeoutMs);
+  /** Resolves with the version of ApiVersions that the node has accepted. */
+  async #negotiateVersions(expected: NodeIdentity | undefined): Promise<number> {
+    const request = newApiVersionsRequest({ ...SOFTWARE, ...expected });
+    let version = apiVersionsApi.validVersions.max;
+    let response = await this.#send(versionsApi, version, request, this.#options.requestTimeoutMs);
     if (response.errorCode === ErrorCode.UNSUPPORTED_VERSION) {
       const theirs = response.apiKeys.find(({ apiKey }) => apiKey === ApiKey.API_VERSIONS)?.maxVersion ?? 0;
-      response = await this.#send(versionsApi, Math.min(newest, theirs), request, this.#options.requestTimeoutMs);
+      version = Math.min(version, theirs);
+      response = await this.#send(versionsApi, version, request, this.#options.requestTimeoutMs);
+    }
+
+    if (response.errorCode === ErrorCode.REBOOTSTRAP_REQUIRED && expected !== undefined) {
+      this.#options.onWrongNode?.();
+      throw this.#fail('CONNECT', `it is not node ${expected.nodeId} of the cluster ${expected.clusterId}`);
     }
     if (response.errorCode !== ErrorCode.NONE) {
       throw this.#fail('UNSUPPORTED_VERSION', `ApiVersions failed with ${errorName(response.errorCode)}`);
     }
     this.#versions = new ApiVersionsTable(response.apiKeys);
     this.#options.onVersions?.(response);
+    return version;
   }
 
   /**
@@ -287,7 +308,7 @@ export class ClientConnection {
   /** Sends a caller's request. If a SASL authentication is in progress, the request waits for it to finish. */
   #sendInOrder<Request, Response, Result = Response>(
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     timeoutMs: number,
     use?: (response: Response) => Result,
   ): Promise<Result> {
@@ -305,7 +326,7 @@ export class ClientConnection {
   #send<Request, Response, Result = Response>(
     api: Api<Request, Response>,
     version: number,
-    request: Request,
+    request: NoInfer<Request>,
     timeoutMs: number,
     use?: (response: Response) => Result,
   ): Promise<Result> {

@@ -3,7 +3,7 @@
  *
  * The first metadata comes from a bootstrap server, and later metadata from any broker. Concurrent callers share one
  * metadata request. The client backs off while the metadata responses contain nothing new. The metadata itself is kept
- * in `ClusterMetadata`. Source: org.apache.kafka.clients.NetworkClient, KIP-899 (rebootstrap).
+ * in `ClusterMetadata`. Source: org.apache.kafka.clients.NetworkClient, KIP-899 (rebootstrap), KIP-1242 (cluster check).
  */
 import {
   type BackoffSettings,
@@ -28,7 +28,7 @@ import {
 import { ClusterMetadata, type PartitionLeader } from '../core/cluster-metadata.ts';
 import { hasErrorCode } from '../core/error-codes.ts';
 import { FinalizedFeatures } from '../core/finalized-features.ts';
-import type { Address } from '../ports.ts';
+import type { Address, NodeIdentity } from '../ports.ts';
 import { Attempts } from './attempts.ts';
 import { type Bootstrap, BootstrapServers, type SeenBrokers } from './bootstrap-servers.ts';
 import type { ChannelSettings, NodeChannel } from './node-channel.ts';
@@ -51,6 +51,12 @@ export interface ClusterClientSettings extends ChannelSettings {
    * broker is reachable.
    */
   readonly rebootstrapAfterMs: number | undefined;
+  /**
+   * Whether a new connection names the cluster and the broker that it is meant for (`metadata.cluster.check.enable`).
+   * If another node has that address by now, the client goes back to the bootstrap servers. Requires
+   * `rebootstrapAfterMs`.
+   */
+  readonly checksCluster: boolean;
 }
 
 /** Omitted settings have the defaults of Kafka's own clients. */
@@ -78,6 +84,7 @@ const DEFAULTS: Omit<ClusterClientSettings, 'clientId'> = {
   createsTopics: false,
   metadataMaxAgeMs: 300_000,
   rebootstrapAfterMs: 300_000,
+  checksCluster: true,
   requestTimeoutMs: 30_000,
   clock: systemClock,
   random: systemRandom,
@@ -122,13 +129,16 @@ export class ClusterClient {
     this.#bootstrap = new BootstrapServers(bootstrap, seen, this.settings);
     this.#updatedAtMs = this.settings.clock.monotonicMs();
     const addressOf = (nodeId: number): Address | undefined => this.metadata.addressOf(nodeId);
-    this.#brokers = new NodeChannels(this.settings, addressOf, {
+    const expectedNode = (nodeId: number) => this.#identityOf(this.metadata.clusterId, nodeId);
+    const checked = { ...this.settings, onWrongNode: () => this.metadata.forgetBrokers() };
+    this.#brokers = new NodeChannels(checked, addressOf, {
+      expectedNode,
       // A Produce request with acks=0 has no response, so a broker reports an error by closing the connection.
       onLost: (nodeId) => this.metadata.markUnavailable(nodeId),
       onAttempt: (nodeId) => this.#watchLeader(nodeId),
     });
-    this.#urgent = new NodeChannels(this.settings, addressOf);
-    this.#longPoll = new NodeChannels(this.settings, addressOf);
+    this.#urgent = new NodeChannels(checked, addressOf, { expectedNode });
+    this.#longPoll = new NodeChannels(checked, addressOf, { expectedNode });
     this.#refreshes = new Attempts(this.settings.retry, this.settings);
   }
 
@@ -140,7 +150,7 @@ export class ClusterClient {
   send<Request, Response>(
     nodeId: number,
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     timeoutMs?: number,
   ): Promise<Response> {
     return this.#sendThrough(this.#brokers, nodeId, api, request, timeoutMs);
@@ -153,7 +163,7 @@ export class ClusterClient {
   sendUrgent<Request, Response>(
     nodeId: number,
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     timeoutMs?: number,
   ): Promise<Response> {
     return this.#sendThrough(this.#urgent, nodeId, api, request, timeoutMs);
@@ -166,7 +176,7 @@ export class ClusterClient {
   sendLongPoll<Request, Response>(
     nodeId: number,
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     timeoutMs?: number,
   ): Promise<Response> {
     return this.#sendThrough(this.#longPoll, nodeId, api, request, timeoutMs);
@@ -180,14 +190,14 @@ export class ClusterClient {
    */
   async sendToAny<Request, Response>(
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     timeoutMs?: number,
   ): Promise<Response> {
     const lookingUp = this.#bootstrap.lookUp();
     if (lookingUp !== undefined) await lookingUp;
     let failure: unknown;
 
-    for (const channel of this.#candidates()) {
+    for (const channel of this.#candidates(api.forwardable)) {
       this.#used.add(channel);
       try {
         const response = await channel.send(api, request, timeoutMs);
@@ -227,7 +237,7 @@ export class ClusterClient {
    */
   async sendToConnected<Request, Response>(
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     timeoutMs?: number,
   ): Promise<Response | undefined> {
     // A client that has only requested metadata is connected only to a bootstrap server.
@@ -240,7 +250,7 @@ export class ClusterClient {
    *
    * @throws the same errors as `NodeChannel.send`.
    */
-  async post<Request>(nodeId: number, api: Api<Request, unknown>, request: Request): Promise<void> {
+  async post<Request>(nodeId: number, api: Api<Request, unknown>, request: NoInfer<Request>): Promise<void> {
     try {
       await this.#brokers.to(nodeId).post(api, request);
     } catch (error) {
@@ -344,13 +354,23 @@ export class ClusterClient {
     };
   }
 
-  #onBrokers(channel: NodeChannel, { brokers }: MetadataResponse): void {
+  #onBrokers(channel: NodeChannel, { clusterId, brokers }: MetadataResponse): void {
     if (brokers.length === 0) {
       this.#bootstrap.moveToEnd(channel);
       return;
     }
-    this.#seen.addresses = brokers.map(({ host, port }) => ({ host, port }));
+    this.#seen.addresses = brokers.map(({ nodeId, host, port }) => ({
+      host,
+      port,
+      identity: this.#identityOf(clusterId, nodeId),
+    }));
     this.#seenUntilMs = this.settings.clock.monotonicMs() + SEEN_MAX_AGE_MS;
+  }
+
+  /** Returns undefined if the client does not check the identity of brokers. */
+  #identityOf(clusterId: string | null, nodeId: number): NodeIdentity | undefined {
+    const { checksCluster, rebootstrapAfterMs } = this.settings;
+    return checksCluster && rebootstrapAfterMs !== undefined && clusterId !== null ? { clusterId, nodeId } : undefined;
   }
 
   /** Forgets idle topics, because a metadata request that names a deleted topic can create it again. */
@@ -378,7 +398,7 @@ export class ClusterClient {
     channels: NodeChannels,
     nodeId: number,
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     timeoutMs?: number,
   ): Promise<Response> {
     if (this.metadata.addressOf(nodeId) === undefined) await this.refreshMetadata();
@@ -407,10 +427,13 @@ export class ClusterClient {
    * 3. The bootstrap servers.
    *
    * If no channel may connect now, returns the channel that may connect soonest.
+   *
+   * A forwarded request waits for the controller, and the broker reads nothing else from that connection meanwhile. So
+   * it takes the channel for long polls. Otherwise, a cluster without a quorum would seem not to respond at all.
    */
-  #candidates(): NodeChannel[] {
+  #candidates(isForwarded: boolean): NodeChannel[] {
     const { maxInFlight, random } = this.settings;
-    const brokers = this.metadata.brokerIds.map((id) => this.#leastBusy(id));
+    const brokers = this.metadata.brokerIds.map((id) => (isForwarded ? this.#longPoll.to(id) : this.#leastBusy(id)));
     if (brokers.every((channel) => this.#used.has(channel))) this.#used.clear();
     const rankOf = (channel: NodeChannel): number =>
       (this.#used.has(channel) ? 2 * maxInFlight : 0) + (channel.inFlight ?? maxInFlight);

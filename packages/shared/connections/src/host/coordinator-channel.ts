@@ -44,7 +44,7 @@ export class CoordinatorChannel {
    */
   async send<Request, Response>(
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     timeoutMs?: number,
     isLongPoll = false,
   ): Promise<Response> {

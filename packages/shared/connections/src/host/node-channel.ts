@@ -15,7 +15,7 @@ import { ClientConnection, type ClientConnectionOptions } from './client-connect
 
 /** The settings that are shared by all connections that serve the same purpose. */
 export interface ChannelSettings
-  extends Omit<ClientConnectionOptions, 'setupTimeoutMs' | 'openingSignal' | 'onResponse'> {
+  extends Omit<ClientConnectionOptions, 'setupTimeoutMs' | 'openingSignal' | 'onResponse' | 'expectedNode'> {
   /**
    * The timeout for opening a connection, which grows from `socket.connection.setup.timeout.ms` to
    * `socket.connection.setup.timeout.max.ms`.
@@ -34,7 +34,7 @@ export interface ChannelSettings
   readonly observer?: ConnectionObserver;
 }
 
-export interface NodeChannelOptions extends ChannelSettings {
+export interface NodeChannelOptions extends ChannelSettings, Pick<ClientConnectionOptions, 'expectedNode'> {
   /** Names the node in error messages. */
   readonly node: string;
   /** Returns undefined while the address is unknown. */
@@ -94,7 +94,11 @@ export class NodeChannel {
    * @throws TransportError as for `ClientConnection`, or UNKNOWN_ADDRESS.
    * @throws StateError once closed.
    */
-  send<Request, Response>(api: Api<Request, Response>, request: Request, timeoutMs?: number): Promise<Response> {
+  send<Request, Response>(
+    api: Api<Request, Response>,
+    request: NoInfer<Request>,
+    timeoutMs?: number,
+  ): Promise<Response> {
     const sendOver = (connection: ClientConnection): Promise<Response> => connection.send(api, request, timeoutMs);
     const connection = this.#usable();
     return connection === undefined ? this.#connect().then(sendOver) : sendOver(connection);
@@ -105,7 +109,7 @@ export class NodeChannel {
    *
    * @throws the same errors as `send`.
    */
-  async post<Request>(api: Api<Request, unknown>, request: Request): Promise<void> {
+  async post<Request>(api: Api<Request, unknown>, request: NoInfer<Request>): Promise<void> {
     return (this.#usable() ?? (await this.#connect())).post(api, request);
   }
 
@@ -115,7 +119,7 @@ export class NodeChannel {
    */
   async exchange<Request, Response, Result>(
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     timeoutMs: number,
     use: (response: Response) => Result,
   ): Promise<Result> {

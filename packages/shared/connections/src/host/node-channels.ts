@@ -6,7 +6,7 @@
  */
 import { getOrInsert, StateError } from '@skarab/base';
 import type { Api } from '@skarab/protocol';
-import type { Address } from '../ports.ts';
+import type { Address, NodeIdentity } from '../ports.ts';
 import { type ChannelSettings, NodeChannel } from './node-channel.ts';
 
 /**
@@ -14,14 +14,15 @@ import { type ChannelSettings, NodeChannel } from './node-channel.ts';
  * receives the node ID.
  */
 interface NodeCallbacks {
-  readonly onLost: (nodeId: number) => void;
-  readonly onAttempt: (nodeId: number) => () => Promise<boolean>;
+  readonly onLost?: (nodeId: number) => void;
+  readonly onAttempt?: (nodeId: number) => () => Promise<boolean>;
+  readonly expectedNode?: (nodeId: number) => NodeIdentity | undefined;
 }
 
 export class NodeChannels {
   readonly #settings: ChannelSettings;
   readonly #addressOf: (nodeId: number) => Address | undefined;
-  readonly #callbacks: NodeCallbacks | undefined;
+  readonly #callbacks: NodeCallbacks;
   readonly #channels = new Map<number, NodeChannel>();
   #isClosed = false;
 
@@ -29,7 +30,7 @@ export class NodeChannels {
   constructor(
     settings: ChannelSettings,
     addressOf: (nodeId: number) => Address | undefined,
-    callbacks?: NodeCallbacks,
+    callbacks: NodeCallbacks = {},
   ) {
     this.#settings = settings;
     this.#addressOf = addressOf;
@@ -44,12 +45,14 @@ export class NodeChannels {
   to(nodeId: number): NodeChannel {
     this.#checkOpen();
     return getOrInsert(this.#channels, nodeId, () => {
-      const callbacks = this.#callbacks;
+      const { onLost, onAttempt, expectedNode } = this.#callbacks;
       return new NodeChannel({
         ...this.#settings,
         node: `node ${nodeId}`,
         address: () => this.#addressOf(nodeId),
-        ...(callbacks && { onLost: () => callbacks.onLost(nodeId), onAttempt: () => callbacks.onAttempt(nodeId) }),
+        ...(onLost && { onLost: () => onLost(nodeId) }),
+        onAttempt: onAttempt && (() => onAttempt(nodeId)),
+        expectedNode: expectedNode && (() => expectedNode(nodeId)),
       });
     });
   }
@@ -73,7 +76,7 @@ export class NodeChannels {
   async send<Request, Response>(
     nodeId: number,
     api: Api<Request, Response>,
-    request: Request,
+    request: NoInfer<Request>,
     timeoutMs?: number,
   ): Promise<Response> {
     return this.to(nodeId).send(api, request, timeoutMs);

@@ -20,7 +20,7 @@ import {
 import type { SaslClient } from '@skarab/security';
 import type { Address } from '../ports.ts';
 
-type Send = <Request, Response>(api: Api<Request, Response>, request: Request) => Promise<Response>;
+type Send = <Request, Response>(api: Api<Request, Response>, request: NoInfer<Request>) => Promise<Response>;
 
 /**
  * The fraction of a session's lifetime after which the session is renewed. Kafka's clients choose between 0.85 and

@@ -41,7 +41,7 @@ function authenticatorOf(mechanisms: Readonly<Record<string, SaslMechanism>>): S
 }
 
 /** Returns a request without its length. */
-function frameOf<Request>(api: Api<Request, unknown>, requestApiVersion: number, request: Request): Buffer {
+function frameOf<Request>(api: Api<Request, unknown>, requestApiVersion: number, request: NoInfer<Request>): Buffer {
   const header = { requestApiKey: api.key, requestApiVersion, correlationId: 7, clientId: 'test' };
   return Buffer.concat(encodeRequestFrame(header, api.encodeRequest, request) as Uint8Array[]).subarray(4);
 }

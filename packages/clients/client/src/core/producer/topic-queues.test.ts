@@ -14,13 +14,13 @@ function topicOf(partitions: number, adaptivePartitioning = true): TopicQueues {
 /** Returns how many of 4,000 batches go to each partition. */
 function distribute(topic: TopicQueues, isAvailable: (partition: number) => boolean = () => true): number[] {
   const counts = topic.partitions.map(() => 0);
-  for (let i = 0; i < 4000; i++) counts[topic.select(null, 1000, isAvailable)]!++;
+  for (let i = 0; i < 4000; i++) counts[topic.select(null, 1000, { isAvailable })]!++;
   return counts;
 }
 
 test('records without a key fill a batch before they go to another partition', () => {
   const topic = topicOf(100);
-  const selected = Array.from({ length: 30 }, () => topic.select(null, 100, () => true));
+  const selected = Array.from({ length: 30 }, () => topic.select(null, 100, { isAvailable: () => true }));
   for (const start of [0, 10, 20]) assert.equal(new Set(selected.slice(start, start + 10)).size, 1);
   assert.equal(new Set(selected).size, 3);
 });
@@ -35,4 +35,15 @@ test('batches go to available partitions, and less often to those with waiting b
   const even = topicOf(2, false);
   for (let i = 0; i < 3; i++) even.partitions[0]!.add(new ProducerBatch({}, SINGLE, Buffer.alloc(100), 0, i));
   for (const count of distribute(even)) assert.ok(count > 1900 && count < 2100, String(count));
+});
+
+test('a rack-aware producer uses the partitions that are led in its rack, and the others only if none is available', () => {
+  const topic = topicOf(4);
+  const usedWith = (available: readonly number[]) => {
+    const leaders = { isAvailable: (one: number) => available.includes(one), isNear: (one: number) => one < 2 };
+    return [...new Set(Array.from({ length: 100 }, () => topic.select(null, 1000, leaders)))].sort();
+  };
+  assert.deepEqual(usedWith([0, 1, 2, 3]), [0, 1]);
+  assert.deepEqual(usedWith([1, 2, 3]), [1]);
+  assert.deepEqual(usedWith([2, 3]), [2, 3]);
 });

@@ -3,8 +3,8 @@
  *
  * A record with a key goes to the partition that the key's hash selects, as with Java's producer. Records without a key
  * all go to one partition until a batch is full, and then switch to another partition. Partitions with few waiting
- * batches are more likely to be chosen.
- * Source: org.apache.kafka.clients.producer.internals.BuiltInPartitioner; KIP-480, KIP-794.
+ * batches are more likely to be chosen. A rack-aware producer chooses among the partitions that are led in its rack.
+ * Source: org.apache.kafka.clients.producer.internals.BuiltInPartitioner; KIP-480, KIP-794, KIP-1123.
  */
 import { Buffer } from 'node:buffer';
 import type { Random } from '@skarab/base';
@@ -15,6 +15,14 @@ export interface PartitionerSettings {
   readonly batchSize: number;
   readonly ignoreKeys: boolean;
   readonly adaptivePartitioning: boolean;
+}
+
+/** What the metadata says about the leaders of a topic's partitions. */
+export interface Leaders {
+  /** Whether the partition has a leader. */
+  isAvailable(partition: number): boolean;
+  /** Whether its leader is in the producer's rack. Only rack-aware producers have this. */
+  readonly isNear?: ((partition: number) => boolean) | undefined;
 }
 
 /** A reused buffer into which string keys are encoded for hashing. */
@@ -51,11 +59,11 @@ export class TopicQueues {
     if (this.#current >= count) this.#current = -1;
   }
 
-  /** Returns the partition for a record. `isAvailable` says whether a partition has a leader. */
-  select(key: FieldValue, recordBytes: number, isAvailable: (partition: number) => boolean): number {
+  /** Returns the partition for a record. */
+  select(key: FieldValue, recordBytes: number, leaders: Leaders): number {
     if (key !== null && !this.#settings.ignoreKeys) return this.#partitionOf(key);
     if (this.#remaining <= 0 || this.#current < 0) {
-      this.#current = this.#choose(isAvailable);
+      this.#current = this.#choose(leaders);
       this.#remaining = this.#settings.batchSize;
     }
     this.#remaining -= recordBytes;
@@ -69,10 +77,11 @@ export class TopicQueues {
     return partitionForKey(scratch, length, scratch.write(key));
   }
 
-  #choose(isAvailable: (partition: number) => boolean): number {
+  #choose({ isAvailable, isNear }: Leaders): number {
     if (this.partitions.length === 1) return 0;
     const available = this.partitions.filter(({ partition }) => isAvailable(partition));
-    const candidates = available.length > 0 ? available : this.partitions;
+    const near = isNear === undefined ? [] : available.filter(({ partition }) => isNear(partition));
+    const candidates = [near, available].find(({ length }) => length > 0) ?? this.partitions;
     if (!this.#settings.adaptivePartitioning) return candidates[this.#random.int(candidates.length)]!.partition;
     const longest = Math.max(...candidates.map(({ size }) => size));
     const weightOf = ({ size }: PartitionQueue): number => longest + 1 - size;
