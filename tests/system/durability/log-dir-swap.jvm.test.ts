@@ -206,5 +206,5 @@ test('Kafka’s dump tool reads every file that Skarab has written', async (t) =
   await dump('idempotent-[0-9]/*.snapshot');
   await dump('__consumer_offsets-*/*.log', '--offsets-decoder', '--print-data-log');
   await dump('__cluster_metadata-0/*.log', '--cluster-metadata-decoder', '--print-data-log');
-  await dump('{__cluster_metadata-0/*,bootstrap}.checkpoint', '--cluster-metadata-decoder');
+  await dump('__cluster_metadata-0/*.checkpoint', '--cluster-metadata-decoder');
 });

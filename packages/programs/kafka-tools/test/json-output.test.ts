@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { KAFKA_VERSION } from '@skarab/base';
 import { runProgram } from '@skarab/command-line/testing';
 import { startBroker } from '@skarab/testing';
 import { toolScript } from '../../kafka-tools/src/kafka-tool.ts';
@@ -38,6 +39,8 @@ const CALLS: Readonly<Record<string, string>> = {
   'kafka-share-consumer-perf-test --topic orders --num-records 1 --timeout 1': 'records',
   'kafka-e2e-latency --topic latency --num-records 1 --producer-acks 1 --record-size 1': 'p99Ms',
 };
+
+const FIRST_SNAPSHOT = '__cluster_metadata-0/00000000000000000000-0000000000.checkpoint';
 
 test('tools print JSON for programs', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'json-output-'));
@@ -123,9 +126,9 @@ test('tools for files print JSON for programs', async (t) => {
     [{ feature: 'eligible.leader.replicas.version', level: 1, requires: { 'metadata.version': 23 } }],
   );
 
-  assert.deepEqual(await objects('kafka-metadata-shell', `--snapshot ${data}/bootstrap.checkpoint --json ls /local`), [
+  assert.deepEqual(await objects('kafka-metadata-shell', `--snapshot ${data}/${FIRST_SNAPSHOT} --json ls /local`), [
     { path: '/local', content: null },
-    { path: '/local/version', content: '4.3.1' },
+    { path: '/local/version', content: KAFKA_VERSION },
   ]);
 
   const index = join(directory, '00000000000000000000.txnindex');
@@ -136,7 +139,7 @@ test('tools for files print JSON for programs', async (t) => {
 
   const [header, features] = await objects(
     'kafka-dump-log',
-    `--files ${data}/bootstrap.checkpoint --cluster-metadata-decoder --json`,
+    `--files ${data}/${FIRST_SNAPSHOT} --cluster-metadata-decoder --json`,
   );
   assert.deepEqual([header.baseOffset, header.isControl, header.deleteHorizonMs], [0, true, null]);
   assert.match(header.records[0].control, /^SnapshotHeader/);

@@ -37,3 +37,4 @@ export { LogManager } from './host/log-manager.ts';
 export type { CreateLogOptions, LogManagerOptions } from './host/log-manager-options.ts';
 export { closePartitionLog, openPartitionLog, openPartitionLogNow } from './host/open-log.ts';
 export { runSteps } from './host/run-steps.ts';
+export { versionedFiles } from './host/versioned-files.ts';

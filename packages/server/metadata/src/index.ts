@@ -2,6 +2,7 @@
 
 // Authorizer
 export { StandardAuthorizer } from './core/authorizer/standard-authorizer.ts';
+export { NO_BOOTSTRAP_RECORDS } from './core/bootstrap/bootstrap-metadata.ts';
 // Controller
 export { describeAcls } from './core/controller/acl-control.ts';
 export type { BrokerIdAndEpoch } from './core/controller/broker-heartbeats.ts';
@@ -70,7 +71,6 @@ export {
   type PartitionRegistration,
 } from './core/registration/partition-registration.ts';
 export { MetadataStateMachine } from './core/state-machine.ts';
-// Hosts
 export { readBootstrap } from './host/bootstrap-file.ts';
 export {
   type AnyControllerCall,
@@ -84,4 +84,6 @@ export {
 } from './host/controller-api.ts';
 export { formatDirectories } from './host/format-directories.ts';
 export { MetadataNode, type VoterAddress } from './host/metadata-node.ts';
+// Hosts
+export { checkStoredMetadata } from './host/stored-metadata.ts';
 export { tokenHmac } from './host/token-hmac.ts';

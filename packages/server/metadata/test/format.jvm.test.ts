@@ -54,6 +54,24 @@ const cases: readonly Case[] = [
     request: { hasDynamicQuorum: false, releaseVersion: '3.8-IV0', featureLevels: new Map([['group.version', 1]]) },
   },
   {
+    name: 'a static quorum',
+    properties: ['controller.quorum.voters=1@localhost:19093'],
+    args: [],
+    request: { hasDynamicQuorum: false },
+  },
+  {
+    name: 'a broker',
+    properties: [...dynamic, 'process.roles=broker', 'listeners=PLAINTEXT://localhost:19092'],
+    args: [],
+    request: { isController: false },
+  },
+  {
+    name: 'the first voter at release 4.3',
+    properties: dynamic,
+    args: ['--initial-controllers', `1@localhost:19093:${DIRECTORY_ID}`, '--release-version', '4.3'],
+    request: { initialControllers: [self], releaseVersion: '4.3' },
+  },
+  {
     name: 'a controller without initial controllers',
     properties: dynamic,
     args: ['--no-initial-controllers', '--release-version', '4.0'],
@@ -81,9 +99,11 @@ const cases: readonly Case[] = [
 
 test('formats like the storage tool', async (t) => {
   const jvm = await requireKafkaJvm(t);
-  if (jvm === undefined) return;
+  const previousJvm = await requireKafkaJvm(t, 'previous');
+  if (jvm === undefined || previousJvm === undefined) return;
   const root = await mkdtemp(join(tmpdir(), 'skarab-format-'));
-  using tools = jvm.toolServer();
+  using currentTools = jvm.toolServer();
+  using previousTools = previousJvm.toolServer();
 
   try {
     for (const [index, { name, properties, args, request }] of cases.entries()) {
@@ -92,6 +112,8 @@ test('formats like the storage tool', async (t) => {
         const ours = join(root, `${index}`, 'ours');
         const config = join(root, `${index}.properties`);
         await writeFile(config, [...serverProperties(theirs), ...properties, ''].join('\n'));
+        // For an older release, Skarab writes the files that Kafka wrote before KIP-1170.
+        const tools = request.releaseVersion === undefined ? currentTools : previousTools;
         const result = await tools.tool('storage', ['format', '-t', CLUSTER_ID, '-c', config, ...args]);
         assert.equal(result.code, 0, result.stdout + result.stderr);
 

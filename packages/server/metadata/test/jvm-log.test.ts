@@ -80,7 +80,7 @@ test('a node starts from the directory of a JVM node', async () => {
   storage.makeDirectory(logDirectory);
   for (const name of [LOG, SNAPSHOT]) storage.replaceFile(`${logDirectory}/${name}`, read(name));
   storage.replaceFile('/data/bootstrap.checkpoint', read('bootstrap.checkpoint'));
-  assert.equal(readBootstrap(storage, '/data').metadataVersion, 30);
+  assert.equal(readBootstrap(storage, '/data')?.metadataVersion, 30);
   const whole = replayLog(Number.MAX_SAFE_INTEGER).tip;
   const { node } = await startNode({
     storage,

@@ -16,7 +16,7 @@ export {
   type RequestContext,
   raftApis,
 } from './core/raft-messages.ts';
-export { SnapshotBatches } from './core/snapshot-batches.ts';
+export { SnapshotBatches, type SnapshotHeader } from './core/snapshot-batches.ts';
 export { SUPPORTED_KRAFT_VERSIONS, VoterSet } from './core/voter-set.ts';
 
 // Host
@@ -27,4 +27,5 @@ export { type AppendedBatch, type QuorumState, type QuorumView, RaftNode } from 
 export type { SnapshotBuilder } from './host/snapshot-builder.ts';
 export { readBatches, withFileContext } from './host/snapshot-files.ts';
 export { DEFAULT_RETENTION, type RetentionLimits } from './host/snapshot-retention.ts';
+export { visitStoredValues } from './host/stored-values.ts';
 export type { RaftLog, RaftTransport } from './ports.ts';

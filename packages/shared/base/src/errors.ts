@@ -99,6 +99,9 @@ export class CorruptDataError extends KafkaError {
   }
 }
 
+/** The bytes are intact, but have a type or a version that this software does not know. */
+export class UnknownFormatError extends CorruptDataError {}
+
 /** A failed I/O operation. `errno` is the platform's name (ENOSPC, EACCES, EIO …). */
 export class StorageError extends KafkaError {
   override readonly name = 'StorageError';

@@ -24,6 +24,7 @@ export {
   StorageError,
   stackOf,
   TransportError,
+  UnknownFormatError,
 } from './errors.ts';
 export { type BackoffSettings, backoffMs, ExponentialBackoff } from './exponential-backoff.ts';
 export { freeMemory } from './free-memory.ts';

@@ -12,9 +12,9 @@ const feature = {
 } as const;
 const releaseVersion = {
   value: 'RELEASE',
-  help: 'Set all features to the levels of this release, such as 4.3.',
+  help: 'Set all features to the levels of this release, such as 4.4.',
 } as const;
-const metadata = { value: 'VERSION', help: 'The former way to set metadata.version, such as 4.3-IV0.' } as const;
+const metadata = { value: 'VERSION', help: 'The former way to set metadata.version, such as 4.4-IV2.' } as const;
 const dryRun = { help: 'Only check whether this is possible.' } as const;
 
 export const featuresTool: KafkaTool = {
@@ -25,7 +25,7 @@ export const featuresTool: KafkaTool = {
   ],
   examples: [
     'skarab features --bootstrap-server localhost:9092 describe',
-    'skarab features --bootstrap-server localhost:9092 upgrade --release-version 4.3 --dry-run',
+    'skarab features --bootstrap-server localhost:9092 upgrade --release-version 4.4 --dry-run',
   ],
   intro: 'This tool manages feature flags in Kafka.',
   options: {

@@ -64,6 +64,7 @@ export function formatRequest(config: BrokerConfig, args: FormatArguments, newDi
     clusterId: args.clusterId,
     controllerListenerName: config.get('controller.listener.names')?.[0] ?? '',
     ...(initialControllers && { initialControllers }),
+    isController,
     hasDynamicQuorum,
     ignoreFormatted: args.ignoreFormatted,
     ...(args.releaseVersion !== undefined && { releaseVersion: args.releaseVersion }),

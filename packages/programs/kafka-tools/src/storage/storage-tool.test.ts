@@ -24,12 +24,12 @@ test('random-uuid prints a UUID', async () => {
 
 test('version-mapping and feature-dependencies print the tables of the metadata package', async () => {
   const newest = [
-    'metadata.version=30 (4.3-IV0)',
+    'metadata.version=33 (4.4-IV2)',
     'kraft.version=1',
     'transaction.version=2',
     'group.version=1',
     'eligible.leader.replicas.version=1',
-    'share.version=1',
+    'share.version=2',
     'streams.version=1',
     '',
   ];

@@ -102,6 +102,7 @@ export class SimNode {
       nodeId: id,
       clusterId,
       controllerListenerName: 'CONTROLLER',
+      isController: config.processRoles.has('controller'),
       hasDynamicQuorum: true,
       ...(isVoter && { initialControllers: controllers }),
       ignoreFormatted: true,

@@ -2,7 +2,8 @@
  * TxnOffsetCommit (28), versions 0-6: stores offsets of a group that become committed together with a transaction.
  *
  * v2 leader epochs, COORDINATOR_LOAD_IN_PROGRESS; v3 flexible, KIP-447 group metadata; v4 TRANSACTION_ABORTABLE; v5
- * KIP-890 adds the group's partition to the transaction; v6 KIP-1319 topic IDs, GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH.
+ * KIP-890 adds the group's partition to the transaction; v6 KIP-1319 topic IDs, GROUP_ID_NOT_FOUND and
+ * STALE_MEMBER_EPOCH.
  */
 import { planTxnOffsetCommit, type TopicsView, writeErrorToResponse } from '@skarab/coordinator';
 import {

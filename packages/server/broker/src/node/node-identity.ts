@@ -24,9 +24,10 @@ import {
   PARTITION_METADATA,
   RECOVERY_POINT_CHECKPOINT,
 } from '@skarab/log';
-import { isReservedDirectory } from '@skarab/metadata';
+import { isReservedDirectory, NO_BOOTSTRAP_RECORDS, readBootstrap } from '@skarab/metadata';
 import { markLogAsLost, raftLogDirectory } from '@skarab/raft';
 import type { Storage } from '@skarab/storage';
+import { checkKnownFormats } from './known-formats.ts';
 
 export interface NodeIdentity {
   readonly clusterId: string;
@@ -47,7 +48,7 @@ interface IdentityEnvironment {
 /**
  * Reads the ID of each directory, and assigns an ID to directories that were formatted without one.
  *
- * @throws StateError if a directory is not formatted, or belongs to another node or cluster.
+ * @throws StateError if a directory is not formatted, has an unknown format, or belongs to another node or cluster.
  * @throws StorageError if the metadata log directory cannot be read.
  * @throws CorruptDataError if its `meta.properties` is damaged.
  */
@@ -64,6 +65,7 @@ export async function identifyDirectories(
 
   for (const directory of new Set([config.metadataLogDir, ...config.logDirs])) {
     try {
+      checkKnownFormats(storage, directory, config);
       const properties = readProperties(storage, directory);
       checkDirectory(storage, directory, properties, config);
       checkAgainst(found, directory, properties);
@@ -154,12 +156,16 @@ async function checkMetadataLog(storage: Storage, directories: readonly string[]
       ({ path, isDirectory }) =>
         isDirectory && /-\d+$/.test(path) && storage.status(`${path}/${PARTITION_METADATA}`) !== null,
     );
-  if (partition === undefined) return;
+  if (partition === undefined) {
+    // One of several voters gets the records from the leader.
+    if (quorumVoters.size !== 1 || readBootstrap(storage, metadataLogDir) !== null) return;
+    throw new StateError(`${metadataLog} is missing or empty, and ${NO_BOOTSTRAP_RECORDS}`);
+  }
 
   if (quorumVoters.size !== 1) return markLogAsLost(storage, metadataLog);
   throw new StateError(
     `${metadataLog} is missing or empty, although this node is the only controller and has the partition ${partition.path}. ` +
-      'Check log.dirs and metadata.log.dir. To start a new cluster, move the directories of the partitions away.',
+      'Check log.dirs and metadata.log.dir. To start a new cluster, empty the directories and format them.',
   );
 }
 

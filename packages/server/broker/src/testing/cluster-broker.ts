@@ -207,6 +207,7 @@ export class ClusterBroker {
       nodeId: this.id,
       clusterId,
       controllerListenerName: 'CONTROLLER',
+      isController: false,
       hasDynamicQuorum: true,
       ignoreFormatted: true,
       featureLevels: new Map<string, number>(),

@@ -8,7 +8,7 @@
  * PartitionMetadata, CleanShutdownFileHandler.
  */
 import { Buffer } from 'node:buffer';
-import { CorruptDataError, isUuid, type Uuid, ZERO_UUID } from '@skarab/base';
+import { CorruptDataError, isUuid, UnknownFormatError, type Uuid, ZERO_UUID } from '@skarab/base';
 import { logDirectoryName, type TopicPartition } from './file-names.ts';
 import type { EpochEntry } from './leader-epochs.ts';
 
@@ -69,6 +69,9 @@ export function decodePartitionMetadata(bytes: Uint8Array | null, file: string):
   if (bytes === null) return null;
   const [version = '', topicId = ''] = textOf(bytes).split(/\r?\n/);
   const [, number] = /^version:\s+(\d+)$/.exec(version) ?? [];
+  if (number !== undefined && Number(number) !== VERSION) {
+    throw new UnknownFormatError(`Unknown version ${number} of partition metadata file [${file}]`, { file });
+  }
   const [, id] = /^topic_id:\s+(\S+)$/.exec(topicId) ?? [];
   if (number === undefined || id === undefined || !isUuid(id) || id === ZERO_UUID) {
     throw new CorruptDataError(`Malformed partition metadata file [${file}]`, { file });
@@ -97,7 +100,8 @@ function decodeLines(bytes: Uint8Array | null, fields: number, file: string): st
     .replace(/\r?\n$/, '')
     .split(/\r?\n/);
   if (version !== String(VERSION)) {
-    throw new CorruptDataError(`Unrecognised version: ${version}, expected version: ${VERSION} in ${file}`, { file });
+    const Failure = /^\d+$/.test(version!) ? UnknownFormatError : CorruptDataError;
+    throw new Failure(`Unrecognised version: ${version}, expected version: ${VERSION} in ${file}`, { file });
   }
   if (count === undefined) return [];
   const entries = lines.map((line) => line.split(/\s+/));

@@ -6,7 +6,7 @@
  * Source: org.apache.kafka.metadata.properties.MetaProperties, java.util.Properties.
  */
 import { Buffer } from 'node:buffer';
-import { CorruptDataError, isUuid, KafkaError, type Uuid } from '@skarab/base';
+import { CorruptDataError, isUuid, KafkaError, UnknownFormatError, type Uuid } from '@skarab/base';
 import { formatProperties, parseProperties } from '@skarab/config';
 
 export interface MetaProperties {
@@ -34,8 +34,8 @@ export function encodeMetaProperties(properties: MetaProperties, writtenAt: stri
  * @throws CorruptDataError for a missing or invalid property.
  */
 export function decodeMetaProperties(bytes: Uint8Array, file: string): MetaProperties {
-  const fail = (what: string): never => {
-    throw new CorruptDataError(`Error loading ${file}: ${what}`, { file });
+  const fail = (what: string, Failure = CorruptDataError): never => {
+    throw new Failure(`Error loading ${file}: ${what}`, { file });
   };
 
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8');
@@ -54,7 +54,7 @@ export function decodeMetaProperties(bytes: Uint8Array, file: string): MetaPrope
   };
 
   const version = number('version') ?? 0;
-  if (version !== 0 && version !== 1) fail(`Unknown meta.properties version number ${version}`);
+  if (version !== 0 && version !== 1) fail(`Unknown meta.properties version number ${version}`, UnknownFormatError);
   const clusterId = texts.get('cluster.id') ?? null;
   const nodeId = number(version === 0 ? 'broker.id' : 'node.id');
   const directoryId = texts.get('directory.id') ?? null;

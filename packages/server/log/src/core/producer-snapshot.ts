@@ -6,7 +6,7 @@
  * `ProducerSnapshot`.
  * Source: org.apache.kafka.storage.internals.log.ProducerStateManager (readSnapshot, writeSnapshot).
  */
-import { CorruptDataError, KafkaError, readInt16, readInt32, writeInt32 } from '@skarab/base';
+import { CorruptDataError, KafkaError, readInt16, readInt32, UnknownFormatError, writeInt32 } from '@skarab/base';
 import {
   decodeProducerSnapshot,
   encodeProducerSnapshot,
@@ -44,11 +44,13 @@ export function encodeSnapshot(producers: Iterable<ProducerStateEntry>): Uint8Ar
 export function decodeSnapshot(bytes: Uint8Array, file: string): ProducerStateEntry[] {
   if (bytes.length < ENTRIES_POSITION) throw new CorruptDataError('Snapshot is shorter than its header', { file });
   const version = readInt16(bytes, 0);
-  if (version !== VERSION)
-    throw new CorruptDataError(`Snapshot contained an unknown file version ${version}`, { file });
-
   const stored = readInt32(bytes, CRC_POSITION) >>> 0;
   const computed = crc32c(bytes, ENTRIES_POSITION);
+  if (version !== VERSION) {
+    const Failure = version > VERSION && stored === computed ? UnknownFormatError : CorruptDataError;
+    throw new Failure(`Snapshot contained an unknown file version ${version}`, { file });
+  }
+
   if (stored !== computed) {
     throw new CorruptDataError(
       `Snapshot is corrupt (CRC is no longer valid). Stored crc: ${stored}. Computed crc: ${computed}`,

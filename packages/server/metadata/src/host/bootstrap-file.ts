@@ -1,35 +1,51 @@
 /**
- * `bootstrap.checkpoint`: the first records of a cluster, in the format of a snapshot.
+ * The files with the first records of a cluster. Since Kafka 4.4, the records are in the first snapshot of a controller
+ * (KIP-1170). Before, they were in `bootstrap.checkpoint`, which has the format of a snapshot too.
  *
- * Source: org.apache.kafka.metadata.bootstrap.BootstrapDirectory, org.apache.kafka.metadata.util.BatchFileWriter.
+ * Kafka falls back to default records if both are missing. Skarab never does, because the cluster would silently get
+ * other features and users than it was formatted with.
+ * Source: org.apache.kafka.metadata.bootstrap.BootstrapMetadata, org.apache.kafka.metadata.storage.Formatter.
  */
-import { committedBatch, readBatches, SnapshotBatches, withFileContext } from '@skarab/raft';
-import type { Storage, StorageFile } from '@skarab/storage';
 import {
-  type BootstrapMetadata,
-  bootstrapFromRecords,
-  defaultBootstrap,
-} from '../core/bootstrap/bootstrap-metadata.ts';
+  BOOTSTRAP_SNAPSHOT_ID,
+  committedBatch,
+  raftLogDirectory,
+  readBatches,
+  SNAPSHOT_SUFFIX,
+  SnapshotBatches,
+  type SnapshotHeader,
+  snapshotName,
+  withFileContext,
+} from '@skarab/raft';
+import type { Storage, StorageFile } from '@skarab/storage';
+import { type BootstrapMetadata, bootstrapFromRecords } from '../core/bootstrap/bootstrap-metadata.ts';
 import type { MetadataRecord } from '../core/record/metadata-record.ts';
 import { decodeMetadataRecord, encodeMetadataRecord } from '../core/record/serde.ts';
 
-/** File name in the metadata log directory. */
-const BOOTSTRAP_FILE = 'bootstrap.checkpoint';
+export const firstSnapshotPath = (logDir: string): string =>
+  `${raftLogDirectory(logDir)}/${snapshotName(BOOTSTRAP_SNAPSHOT_ID)}${SNAPSHOT_SUFFIX}`;
 
-const REMEDY = 'delete it if the cluster has started before: only the first start needs it';
+export const bootstrapCheckpointPath = (logDir: string): string => `${logDir}/bootstrap.checkpoint`;
 
 /**
- * Reads `bootstrap.checkpoint`. If the file is missing, returns bootstrap metadata with the newest stable metadata
- * version.
+ * Reads the bootstrap records. Returns null if the directory has none, which is normal for a broker, and for a
+ * controller whose first snapshot has expired.
  *
  * @throws CorruptDataError
  * @throws StateError
  */
-export function readBootstrap(storage: Storage, logDir: string): BootstrapMetadata {
-  const path = `${logDir}/${BOOTSTRAP_FILE}`;
-  if (storage.status(path) === null) return defaultBootstrap();
-  const records = [...withFileContext(path, recordsOf(storage.file(path)), REMEDY)];
-  return bootstrapFromRecords(records, `the binary bootstrap metadata file: ${path}`);
+export function readBootstrap(storage: Storage, logDir: string): BootstrapMetadata | null {
+  const remedies = [
+    [firstSnapshotPath(logDir), 'delete it if a newer snapshot is in the same directory'],
+    [bootstrapCheckpointPath(logDir), 'delete it if the cluster has started before: only the first start needs it'],
+  ] as const;
+
+  for (const [path, remedy] of remedies) {
+    if (storage.status(path) === null) continue;
+    const records = [...withFileContext(path, recordsOf(storage.file(path)), remedy)];
+    if (records.length > 0) return bootstrapFromRecords(records, path);
+  }
+  return null;
 }
 
 function* recordsOf(file: StorageFile): Generator<MetadataRecord> {
@@ -39,22 +55,22 @@ function* recordsOf(file: StorageFile): Generator<MetadataRecord> {
 }
 
 /**
- * Writes the file atomically.
+ * Writes either file atomically.
  *
  * @throws StorageError
  */
-export async function writeBootstrap(
+export async function writeBootstrapFile(
   storage: Storage,
-  logDir: string,
-  { records }: BootstrapMetadata,
+  path: string,
+  header: SnapshotHeader,
+  records: readonly MetadataRecord[],
   nowMs: number,
 ): Promise<void> {
-  const batches = new SnapshotBatches(0);
-  const header = { lastContainedLogTimestampMs: 0, kraftVersion: 0, voters: null };
+  const batches = new SnapshotBatches(BOOTSTRAP_SNAPSHOT_ID.epoch);
   const chunks = [
     batches.header(header, nowMs),
     ...batches.data(records.map(encodeMetadataRecord), nowMs),
     batches.footer(nowMs),
   ];
-  await storage.replaceFileDurably(`${logDir}/${BOOTSTRAP_FILE}`, Buffer.concat(chunks));
+  await storage.replaceFileDurably(path, Buffer.concat(chunks));
 }

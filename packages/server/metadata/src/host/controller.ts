@@ -60,7 +60,7 @@ interface ControllerOptions {
   readonly state: ControllerState;
   readonly deciders: Deciders;
   readonly raft: ControllerRaft;
-  readonly bootstrap: BootstrapMetadata;
+  readonly bootstrap: BootstrapMetadata | null;
   readonly times: ControllerTimes;
   /** Burst of the mutation quota: `controller.quota.window.num` × `controller.quota.window.size.seconds`. */
   readonly mutationBurstSeconds: number;

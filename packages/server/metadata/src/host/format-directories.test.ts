@@ -36,16 +36,31 @@ test('formats every directory with its own ID', async () => {
   const storage = new MemoryStorage();
   const [, ...lines] = await format(storage);
   assert.deepEqual(lines, [
-    'Formatting data directory /a with metadata.version 4.3-IV0.',
-    'Formatting metadata directory /b with metadata.version 4.3-IV0.',
+    'Formatting data directory /a with metadata.version 4.4-IV2.',
+    'Formatting metadata directory /b with metadata.version 4.4-IV2.',
   ]);
   const [a, b] = ['/a', '/b'].map((directory) => metaProperties(storage, directory));
   assert.deepEqual([a!.clusterId, a!.nodeId, a!.version], [CLUSTER_ID, 1, 1]);
   assert.notEqual(a!.directoryId, b!.directoryId);
   assert.match(Buffer.from(storage.readFile('/a/meta.properties')!).toString(), /^#\n#Fri Jan 02 03:04:05 UTC 2026\n/);
-  assert.equal(readBootstrap(storage, '/a').metadataVersion, 30);
-  assert.equal(readBootstrap(storage, '/nowhere').source, 'the default bootstrap');
 });
+
+const FIRST_SNAPSHOT = '/b/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint';
+
+for (const [name, changes, source, level] of [
+  ['a dynamic quorum', {}, FIRST_SNAPSHOT, 33],
+  ['a static quorum', { hasDynamicQuorum: false }, FIRST_SNAPSHOT, 33],
+  ['release 4.3', { releaseVersion: '4.3' }, '/b/bootstrap.checkpoint', 30],
+  ['a broker', { isController: false }, undefined, undefined],
+] as const) {
+  test(`writes the bootstrap records of ${name} to ${source ?? 'no file'}`, async () => {
+    const storage = new MemoryStorage();
+    await format(storage, changes);
+    const bootstrap = readBootstrap(storage, '/b');
+    assert.deepEqual([bootstrap?.source, bootstrap?.metadataVersion], [source, level]);
+    assert.equal(storage.status('/b/bootstrap.checkpoint') !== null, level === 30);
+  });
+}
 
 test('rejects formatted directories, or skips them with ignoreFormatted', async () => {
   const storage = new MemoryStorage();
@@ -54,7 +69,7 @@ test('rejects formatted directories, or skips them with ignoreFormatted', async 
   await assert.rejects(format(storage), /Log directory \/b is already formatted. Use --ignore-formatted/);
   assert.equal(storage.status('/a'), null);
   const [, ...lines] = await format(storage, { ignoreFormatted: true });
-  assert.deepEqual(lines, ['Formatting data directory /a with metadata.version 4.3-IV0.']);
+  assert.deepEqual(lines, ['Formatting data directory /a with metadata.version 4.4-IV2.']);
   assert.deepEqual(metaProperties(storage, '/b'), before);
   assert.deepEqual(await format(storage, { ignoreFormatted: true }), [
     'All of the log directories are already formatted.',

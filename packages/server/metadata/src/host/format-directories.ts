@@ -1,6 +1,7 @@
 /**
- * Formats the log directories of a node: `meta.properties`, `bootstrap.checkpoint`, and for a dynamic quorum the first
- * snapshot.
+ * Formats the log directories of a node: `meta.properties`, and for a controller the first snapshot, which has the
+ * initial voters and the bootstrap records (KIP-1170). For a release below 4.4, it writes the files of Kafka 4.3
+ * instead, so that Kafka 4.3 can still take the directories over.
  *
  * `meta.properties` is written last, so a directory with this file is completely formatted. Source:
  * org.apache.kafka.metadata.storage.Formatter, org.apache.kafka.metadata.properties.MetaPropertiesEnsemble.
@@ -9,15 +10,7 @@
 import { type Clock, crypto, type Random, randomUuid, StateError, type Uuid } from '@skarab/base';
 import { dateToText } from '@skarab/base/java';
 import { decodeMetaProperties, encodeMetaProperties, META_PROPERTIES, type MetaProperties } from '@skarab/log';
-import {
-  BOOTSTRAP_SNAPSHOT_ID,
-  raftLogDirectory,
-  SNAPSHOT_SUFFIX,
-  SnapshotBatches,
-  SUPPORTED_KRAFT_VERSIONS,
-  snapshotName,
-  VoterSet,
-} from '@skarab/raft';
+import { raftLogDirectory, SUPPORTED_KRAFT_VERSIONS, VoterSet } from '@skarab/raft';
 import type { Storage } from '@skarab/storage';
 import {
   type BootstrapMetadata,
@@ -26,13 +19,18 @@ import {
 } from '../core/bootstrap/bootstrap-metadata.ts';
 import { isReservedDirectory } from '../core/directory-id.ts';
 import { KRAFT_VERSION_FEATURE } from '../core/feature/feature.ts';
-import { isScramSupported, METADATA_VERSION_FEATURE, metadataVersionName } from '../core/feature/metadata-version.ts';
+import {
+  isBootstrapInFirstSnapshot,
+  isScramSupported,
+  METADATA_VERSION_FEATURE,
+  metadataVersionName,
+} from '../core/feature/metadata-version.ts';
 import { checkFormatRequest, directoryKind, type FormatRequest } from '../core/format/format-request.ts';
 import { initialLevels } from '../core/format/initial-levels.ts';
 import { parseScramArgument } from '../core/format/scram-argument.ts';
 import { ScramMechanismId, scramRecord } from '../core/image/scram-image.ts';
 import type { MetadataRecord } from '../core/record/metadata-record.ts';
-import { writeBootstrap } from './bootstrap-file.ts';
+import { bootstrapCheckpointPath, firstSnapshotPath, writeBootstrapFile } from './bootstrap-file.ts';
 import { scramKeys } from './scram-keys.ts';
 
 interface FormatEnvironment {
@@ -87,37 +85,41 @@ async function formatDirectory(
   levels: ReadonlyMap<string, number>,
 ): Promise<void> {
   storage.makeDirectory(directory);
-  await writeBootstrap(storage, directory, bootstrap, clock.nowMs());
-  if (directoryKind(directory, request).startsWith('dynamic')) {
-    await writeFirstSnapshot(storage, request, directory, levels.get(KRAFT_VERSION_FEATURE) ?? 0, clock.nowMs());
+  const nowMs = clock.nowMs();
+  const kind = directoryKind(directory, request);
+  const isInSnapshot = isBootstrapInFirstSnapshot(bootstrap.metadataVersion);
+  if (!isInSnapshot) {
+    const header = { lastContainedLogTimestampMs: 0, kraftVersion: 0, voters: null };
+    await writeBootstrapFile(storage, bootstrapCheckpointPath(directory), header, bootstrap.records, nowMs);
   }
+
+  if (isInSnapshot ? kind !== 'data' && request.isController !== false : kind.startsWith('dynamic')) {
+    const kraftVersion = levels.get(KRAFT_VERSION_FEATURE) ?? 0;
+    const header = { lastContainedLogTimestampMs: nowMs, kraftVersion, voters: initialVoters(request) };
+    storage.makeDirectory(raftLogDirectory(directory));
+    await writeBootstrapFile(
+      storage,
+      firstSnapshotPath(directory),
+      header,
+      isInSnapshot ? bootstrap.records : [],
+      nowMs,
+    );
+  }
+
   const properties = { version: 1, clusterId: request.clusterId, nodeId: request.nodeId, directoryId };
   const bytes = encodeMetaProperties(properties, dateToText(clock.nowMs()));
   await storage.replaceFileDurably(`${directory}/${META_PROPERTIES}`, bytes);
 }
 
-/** Writes the snapshot that contains the initial voters. */
-async function writeFirstSnapshot(
-  storage: Storage,
-  { initialControllers = [], controllerListenerName }: FormatRequest,
-  directory: string,
-  kraftVersion: number,
-  nowMs: number,
-): Promise<void> {
-  const voters = new VoterSet(
+function initialVoters({ initialControllers, controllerListenerName }: FormatRequest): VoterSet | null {
+  if (initialControllers === undefined) return null;
+  return new VoterSet(
     initialControllers.map(({ id, directoryId, host, port }) => ({
       key: { id, directoryId },
       endpoints: [{ name: controllerListenerName.toUpperCase(), host, port }],
       kraftVersions: SUPPORTED_KRAFT_VERSIONS,
     })),
   );
-
-  const batches = new SnapshotBatches(BOOTSTRAP_SNAPSHOT_ID.epoch);
-  const header = batches.header({ lastContainedLogTimestampMs: nowMs, kraftVersion, voters }, nowMs);
-  const logDirectory = raftLogDirectory(directory);
-  storage.makeDirectory(logDirectory);
-  const path = `${logDirectory}/${snapshotName(BOOTSTRAP_SNAPSHOT_ID)}${SNAPSHOT_SUFFIX}`;
-  await storage.replaceFileDurably(path, Buffer.concat([header, batches.footer(nowMs)]));
 }
 
 interface DirectoryInspection {

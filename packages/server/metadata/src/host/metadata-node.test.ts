@@ -24,6 +24,7 @@ import {
   startNewNode,
   startNode,
 } from '../../test/test-node.ts';
+import { bootstrapFromLevels } from '../core/bootstrap/bootstrap-metadata.ts';
 import { ControllerState } from '../core/controller/controller-state.ts';
 import { localReplicaChanges } from '../core/delta/local-replica-changes.ts';
 import type { MetadataDelta } from '../core/delta/metadata-delta.ts';
@@ -52,11 +53,11 @@ test('the first start writes the bootstrap records and registers the controller'
   const { node } = await startNewNode();
   while (node.image.cluster.controllers.size === 0) await new Promise(setImmediate);
   const { features, configs, cluster } = node.image;
-  assert.equal(features.metadataVersion, 30);
+  assert.equal(features.metadataVersion, 33);
   assert.deepEqual(Object.fromEntries(features.finalizedVersions), {
     'eligible.leader.replicas.version': 1,
     'group.version': 1,
-    'share.version': 1,
+    'share.version': 2,
     'streams.version': 1,
     'transaction.version': 2,
   });
@@ -391,4 +392,16 @@ test('start fails for an unknown metadata record', async () => {
   await new Promise<void>((resolve) => log.flush(() => resolve()));
   await log.close();
   await assert.rejects(startNode({ storage }), /Unknown metadata record type 120/);
+});
+
+test('the first leader fails without bootstrap records, instead of inventing them', async () => {
+  await assert.rejects(startNewNode({ bootstrap: null }), /this controller has no bootstrap records/);
+});
+
+test('a controller fails if the cluster has a feature that it does not support', async () => {
+  const bootstrap = bootstrapFromLevels(33, new Map([['mirror.version', 1]]), 'a test');
+  const { promise: fault, resolve: onFault } = Promise.withResolvers<Error>();
+  const { node } = await startNewNode({ bootstrap, onFault });
+  assert.match((await fault).message, /Unknown feature mirror.version at level 1 .*upgrade this controller/);
+  await node.close();
 });

@@ -37,6 +37,8 @@ import { failure } from '../core/controller/decision.ts';
 import type { DelegationTokenSettings } from '../core/controller/delegation-token-control.ts';
 import type { TopicDefaults } from '../core/controller/topic-creation.ts';
 import { supportedFeatureRanges } from '../core/feature/feature.ts';
+import { METADATA_VERSION_FEATURE } from '../core/feature/metadata-version.ts';
+import { unsupportedLevel, type VersionRange } from '../core/feature/version-range.ts';
 import type { MetadataImage } from '../core/image/metadata-image.ts';
 import type { MetadataPublisher } from '../core/publisher.ts';
 import type { MutationUsage } from '../core/quota/mutation-quotas.ts';
@@ -94,7 +96,8 @@ export interface MetadataNodeOptions {
   readonly storage: Storage;
   /** The directory of the metadata log, `…/__cluster_metadata-0`. */
   readonly directory: string;
-  readonly bootstrap: BootstrapMetadata;
+  /** Null if the directory has none. The node then fails if it becomes the first leader of a new cluster. */
+  readonly bootstrap: BootstrapMetadata | null;
   readonly configSchema: ConfigSchema;
   /** Content of the node's properties file. */
   readonly staticConfig: ReadonlyMap<string, string>;
@@ -142,6 +145,7 @@ export class MetadataNode implements RaftListener {
   readonly #publishers: Publishers;
   readonly #snapshots: SnapshotGenerator;
   readonly #registrar: ControllerRegistrar;
+  readonly #supportedFeatures: ReadonlyMap<string, VersionRange>;
   /** True once the whole metadata log is loaded. Publishers and snapshots start only then. */
   #isLoaded = false;
   /** The published image includes everything before this offset. */
@@ -157,6 +161,7 @@ export class MetadataNode implements RaftListener {
     this.#state = new ControllerState(times.brokerSessionTimeoutMs);
     this.#raft = this.#createRaft();
     const supportedFeatures = supportedFeatureRanges(options.areUnstableFeaturesEnabled);
+    this.#supportedFeatures = supportedFeatures;
 
     this.#controller = new Controller({
       nodeId,
@@ -398,11 +403,25 @@ export class MetadataNode implements RaftListener {
   #onLoaded(): void {
     this.#isLoaded = true;
     const { stableImage } = this.#state;
+    this.#checkFeatures(stableImage);
     this.#publishers.begin(stableImage);
     this.#snapshots.onProgress(stableImage, this.#loadedBytes);
   }
 
+  /**
+   * A controller that joins a cluster with unsupported features could become active and ignore them. A broker needs no
+   * such check, because the active controller rejects its registration.
+   */
+  #checkFeatures({ features: { finalizedVersions, metadataVersion } }: MetadataImage): void {
+    if (this.#options.isController === false || metadataVersion === null) return;
+    for (const [name, level] of [...finalizedVersions, [METADATA_VERSION_FEATURE, metadataVersion] as const]) {
+      const problem = unsupportedLevel(this.#supportedFeatures, name, level);
+      if (problem !== null) throw new StateError(`${problem} in the cluster's metadata: upgrade this controller`);
+    }
+  }
+
   #publish(update: MetadataUpdate): void {
+    if (update.delta.features !== null) this.#checkFeatures(update.image);
     this.#publishers.publish(update);
     this.#registrar.onImage(update.image);
     if (update.kind === 'snapshot') this.#snapshots.onSnapshotLoaded();

@@ -3,7 +3,7 @@
  *
  * Source: org.apache.kafka.raft.ControlRecord, org.apache.kafka.common.record.internal.ControlRecordUtils.
  */
-import { ZERO_UUID } from '@skarab/base';
+import { UnknownFormatError, ZERO_UUID } from '@skarab/base';
 import {
   decodeKRaftVersionRecord,
   decodeLeaderChangeMessage,
@@ -23,7 +23,7 @@ import {
   Writer,
 } from '@skarab/protocol';
 import { type ControlRecord, ControlRecordType, parseControlRecordType, type RecordBatch } from '@skarab/records';
-import { VoterSet } from './voter-set.ts';
+import { SUPPORTED_KRAFT_VERSIONS, VoterSet } from './voter-set.ts';
 
 /** A control record of the metadata log or a snapshot. */
 export type ControlMessage =
@@ -38,7 +38,7 @@ export type ControlMessage =
   | { readonly type: 'SnapshotHeader'; readonly lastContainedLogTimestampMs: number }
   | { readonly type: 'SnapshotFooter' };
 
-/** The version of all control record schemas. Kafka 4.3.1 has no other version. */
+/** The version of all control record schemas. Kafka writes no other version. */
 const VERSION = 0;
 
 function write<M>(encode: (writer: Writer, message: M, version: number) => void, message: M): Uint8Array {
@@ -85,18 +85,21 @@ export interface LocatedControlMessage {
 }
 
 /**
- * Decodes the messages of a control batch, and skips message types that were added in later Kafka versions.
+ * Decodes the messages of a control batch. Like Kafka, it skips nothing: an unknown record may change who votes.
  *
+ * @throws UnknownFormatError for an unknown type, schema version or `kraft.version`.
  * @throws CorruptDataError if a record is malformed.
  */
 export function* controlMessages(batch: RecordBatch): Generator<LocatedControlMessage> {
   for (const { offset, key, value } of batch.records()) {
-    const message = decodeControlMessage(parseControlRecordType(key), value ?? new Uint8Array(0));
-    if (message !== null) yield { offset, message };
+    yield { offset, message: decodeControlMessage(parseControlRecordType(key), value ?? new Uint8Array(0)) };
   }
 }
 
-function decodeControlMessage(type: ControlRecordType, value: Uint8Array): ControlMessage | null {
+function decodeControlMessage(type: ControlRecordType, value: Uint8Array): ControlMessage {
+  // The first field of every schema is its version.
+  const schemaVersion = new Reader(value).int16();
+  if (schemaVersion !== VERSION) throw new UnknownFormatError(`Unknown version ${schemaVersion} of a control record`);
   const reader = new Reader(value);
 
   switch (type) {
@@ -105,8 +108,12 @@ function decodeControlMessage(type: ControlRecordType, value: Uint8Array): Contr
       const idsOf = (list: readonly { voterId: number }[]) => list.map(({ voterId }) => voterId);
       return { type: 'LeaderChange', leaderId, voterIds: idsOf(voters), grantingVoterIds: idsOf(grantingVoters) };
     }
-    case ControlRecordType.KRAFT_VERSION:
-      return { type: 'KraftVersion', version: decodeKRaftVersionRecord(reader, VERSION).kRaftVersion };
+    case ControlRecordType.KRAFT_VERSION: {
+      const version = decodeKRaftVersionRecord(reader, VERSION).kRaftVersion;
+      if (version > SUPPORTED_KRAFT_VERSIONS.max)
+        throw new UnknownFormatError(`Unknown level ${version} of kraft.version`);
+      return { type: 'KraftVersion', version };
+    }
     case ControlRecordType.KRAFT_VOTERS:
       return { type: 'Voters', voters: VoterSet.fromRecord(decodeVotersRecord(reader, VERSION)) };
     case ControlRecordType.SNAPSHOT_HEADER: {
@@ -117,6 +124,6 @@ function decodeControlMessage(type: ControlRecordType, value: Uint8Array): Contr
       decodeSnapshotFooterRecord(reader, VERSION);
       return { type: 'SnapshotFooter' };
     default:
-      return null;
+      throw new UnknownFormatError('Unknown control record type');
   }
 }

@@ -6,7 +6,7 @@
  * JVM Kafka, so the files are byte-identical.
  * Source: org.apache.kafka.raft.ElectionState, FileQuorumStateStore, QuorumStateData.
  */
-import { CorruptDataError, isUuid, ZERO_UUID } from '@skarab/base';
+import { CorruptDataError, isUuid, UnknownFormatError, ZERO_UUID } from '@skarab/base';
 import type { ReplicaKey } from './replica-key.ts';
 
 /** File name in the directory of the metadata log. */
@@ -49,7 +49,7 @@ export function decodeElectionState(text: string, file = QUORUM_STATE_FILE): Ele
   const fields = parseObject(text, file);
   const version = integer(fields, 'data_version', file);
   if (version !== 0 && version !== 1) {
-    throw new CorruptDataError(`unsupported data_version ${version}`, { file });
+    throw new UnknownFormatError(`unsupported data_version ${version}`, { file });
   }
   const leaderId = integer(fields, 'leaderId', file);
   const votedId = integer(fields, 'votedId', file);

@@ -12,7 +12,7 @@ export interface OffsetAndEpoch {
   readonly epoch: number;
 }
 
-/** The snapshot written by formatting: it contains the voters, but no records. */
+/** The snapshot written by formatting: it contains the initial voters and the bootstrap records (KIP-1170). */
 export const BOOTSTRAP_SNAPSHOT_ID: OffsetAndEpoch = { offset: 0, epoch: 0 };
 
 /** Suffix of finished snapshots. */

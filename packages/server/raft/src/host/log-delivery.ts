@@ -35,7 +35,10 @@ export class LogDelivery {
     return this.#nextOffset;
   }
 
-  /** Delivers the newest snapshot, if there is one. The bootstrap snapshot, which formatting writes, has no records. */
+  /**
+   * Delivers the newest snapshot, if there is one. The records of the bootstrap snapshot are not committed: the first
+   * leader appends them to the log.
+   */
   *deliverSnapshot(): Steps<void> {
     const id = this.#snapshots.latest;
     if (id === null || compareOffsetAndEpoch(id, BOOTSTRAP_SNAPSHOT_ID) === 0) return;

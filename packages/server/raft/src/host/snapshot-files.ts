@@ -5,7 +5,7 @@
  * deleted. So after a crash, a file with a snapshot's final name is always complete. Source:
  * org.apache.kafka.snapshot.FileRawSnapshotWriter, Snapshots, KafkaRaftLog.
  */
-import { CorruptDataError, type Random } from '@skarab/base';
+import { CorruptDataError, type Random, UnknownFormatError } from '@skarab/base';
 import { iterateBatches, type RecordBatch } from '@skarab/records';
 import type { Storage, StorageFile } from '@skarab/storage';
 import { type CommittedBatch, committedBatch } from '../core/committed-batch.ts';
@@ -233,6 +233,9 @@ export function* withFileContext<T>(path: string, items: Iterable<T>, remedy = R
 
 /** Returns an error that contains the path, the cause and a remedy. */
 export function corruptFile(file: string, cause: CorruptDataError, remedy = REFORMAT): CorruptDataError {
+  // The remedies for damage would destroy a file that newer software has written.
+  if (cause instanceof UnknownFormatError)
+    return new UnknownFormatError(`${cause.message} in ${file}`, { file, cause });
   const message = `${file} is corrupt (${cause.message}): restore it from a backup, or ${remedy}`;
   return new CorruptDataError(message, { file, position: cause.position, cause });
 }

@@ -6,7 +6,7 @@
  */
 import { StateError } from '@skarab/base';
 import { KRAFT_VERSION_FEATURE } from '../feature/feature.ts';
-import { LATEST_PRODUCTION_METADATA_VERSION, METADATA_VERSION_FEATURE } from '../feature/metadata-version.ts';
+import { METADATA_VERSION_FEATURE } from '../feature/metadata-version.ts';
 import { featureLevelRecord } from '../image/features-image.ts';
 import type { MetadataRecord } from '../record/metadata-record.ts';
 
@@ -16,6 +16,11 @@ export interface BootstrapMetadata {
   /** Describes where the records came from, for use in log and error messages. */
   readonly source: string;
 }
+
+/** The end of the error message of a controller that would have to invent the first records of a cluster. */
+export const NO_BOOTSTRAP_RECORDS =
+  'this controller has no bootstrap records. If the cluster has run before, restore its metadata log. To start a new ' +
+  'cluster, empty the directory and format it with a configuration that has the controller role.';
 
 /**
  * Creates the feature level records: `metadata.version` first, then the other features sorted by name. `kraft.version`
@@ -31,11 +36,6 @@ export function bootstrapFromLevels(
     .sort(([a], [b]) => (a < b ? -1 : 1));
   const levelsInOrder: [string, number][] = [[METADATA_VERSION_FEATURE, metadataVersion], ...others];
   return { records: levelsInOrder.map(([name, level]) => featureLevelRecord(name, level)), metadataVersion, source };
-}
-
-/** The bootstrap metadata for directories that were formatted without a bootstrap file. */
-export function defaultBootstrap(): BootstrapMetadata {
-  return bootstrapFromLevels(LATEST_PRODUCTION_METADATA_VERSION, new Map(), 'the default bootstrap');
 }
 
 /** @throws StateError when the records contain no metadata version. */

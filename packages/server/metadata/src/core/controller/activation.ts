@@ -7,7 +7,7 @@
 import { StateError } from '@skarab/base';
 import { ConfigResourceType } from '@skarab/config';
 import { newAbortTransactionRecord, newBeginTransactionRecord, newEndTransactionRecord } from '@skarab/protocol';
-import { type BootstrapMetadata, bootstrapLevel } from '../bootstrap/bootstrap-metadata.ts';
+import { type BootstrapMetadata, bootstrapLevel, NO_BOOTSTRAP_RECORDS } from '../bootstrap/bootstrap-metadata.ts';
 import { ELR_VERSION_FEATURE } from '../feature/feature.ts';
 import { isMetadataTransactionSupported, metadataVersionName } from '../feature/metadata-version.ts';
 import { configRecord } from '../image/configurations-image.ts';
@@ -21,20 +21,23 @@ const MIN_IN_SYNC_REPLICAS = 'min.insync.replicas';
  * Returns the records to write. The decision's response is the message that JVM Kafka logs on activation.
  *
  * @throws StateError for an open transaction that cannot be aborted.
+ * @throws StateError if the log is empty and there are no bootstrap records.
  */
 export function activationRecords(
   state: ControllerState,
-  bootstrap: BootstrapMetadata,
+  bootstrap: BootstrapMetadata | null,
   defaultMinIsr: string,
 ): Decision<string> {
   const { metadataVersion } = state.image.features;
   const isOpen = state.transactionStartOffset !== -1;
-  if (isOpen && !isMetadataTransactionSupported(metadataVersion ?? bootstrap.metadataVersion)) {
+  const level = metadataVersion ?? bootstrap?.metadataVersion;
+  if (level === undefined) throw new StateError(`The metadata log is empty, and ${NO_BOOTSTRAP_RECORDS}`);
+  if (isOpen && !isMetadataTransactionSupported(level)) {
     throw new StateError(
       `A metadata transaction began at offset ${state.transactionStartOffset}, but the metadata.version does not support transactions`,
     );
   }
-  if (metadataVersion === null) return bootstrapRecords(bootstrap, isOpen, defaultMinIsr);
+  if (metadataVersion === null) return bootstrapRecords(bootstrap!, isOpen, defaultMinIsr);
   if (!isOpen) return decideAtomically([], 'Performing controller activation.');
   return decideAtomically(
     [abortRecord()],

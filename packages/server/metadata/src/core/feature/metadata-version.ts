@@ -137,6 +137,8 @@ export const isDirectoryAssignmentSupported = atLeast(17);
 const isElrSupported = atLeast(23);
 /** Cordoned log directories, which receive no new replicas (KIP-1066). */
 export const isCordonedLogDirsSupported = atLeast(30);
+/** Whether formatting writes the bootstrap records to the first snapshot, where Kafka 4.3 ignores them (KIP-1170). */
+export const isBootstrapInFirstSnapshot = atLeast(31);
 
 /** Returns the version of RegisterBrokerRecord to write at `level`. */
 export function registerBrokerRecordVersion(level: number): number {

@@ -23,3 +23,16 @@ export function reasonNotSupported(level: number, who: string, range: VersionRan
     ? `${who} does not support this feature.`
     : `${who} only supports versions ${formatRange(range)}`;
 }
+
+/** Describes why `level` of a feature is outside the `supported` ranges of this software; null if it is inside. */
+export function unsupportedLevel(
+  supported: ReadonlyMap<string, VersionRange>,
+  name: string,
+  level: number,
+): string | null {
+  const range = supported.get(name);
+  if (rangeContains(range ?? DISABLED_RANGE, level)) return null;
+  return range === undefined
+    ? `Unknown feature ${name} at level ${level}`
+    : `Unsupported level ${level} of ${name} (supported: ${formatRange(range)})`;
+}

@@ -20,6 +20,8 @@ export interface FormatRequest {
   readonly metadataLogDir?: string;
   readonly nodeId: number;
   readonly clusterId: string;
+  /** False for a node with only the broker role, which needs no bootstrap records. Default true. */
+  readonly isController?: boolean;
   /** Name of the listener that the initial controllers use. */
   readonly controllerListenerName: string;
   /** Undefined for a static quorum, or when the initial controllers are not specified. */

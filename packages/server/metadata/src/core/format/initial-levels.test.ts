@@ -14,12 +14,12 @@ const levels = (changes: Partial<Parameters<typeof initialLevels>[0]> = {}, feat
 
 test('derives feature levels from the release unless they are specified', () => {
   assert.deepEqual(levels(), {
-    'metadata.version': 30,
+    'metadata.version': 33,
     'kraft.version': 1,
     'transaction.version': 2,
     'group.version': 1,
     'eligible.leader.replicas.version': 1,
-    'share.version': 1,
+    'share.version': 2,
     'streams.version': 1,
   });
 
@@ -33,7 +33,7 @@ test('derives feature levels from the release unless they are specified', () => 
     'streams.version': 0,
   });
   assert.equal(levels({}, { 'metadata.version': 25 })['metadata.version'], 25);
-  assert.equal(levels({ unstableFeatureVersionsEnabled: true })['metadata.version'], 31);
+  assert.equal(levels({ unstableFeatureVersionsEnabled: true })['metadata.version'], 34);
 });
 
 test('rejects invalid levels with the messages of the storage tool', () => {
@@ -41,8 +41,8 @@ test('rejects invalid levels with the messages of the storage tool', () => {
     () => levels({}, { 'no.such': 1 }),
     /^StateError: Unsupported feature: no.such. Supported features are: eligible/,
   );
-  assert.throws(() => levels({}, { 'metadata.version': 31 }), /metadata.version 4.4-IV0 is not yet stable/);
-  assert.throws(() => levels({ releaseVersion: '4.4' }), /Unknown metadata.version '4.4'. .*, 4.3-IV0$/);
+  assert.throws(() => levels({}, { 'metadata.version': 34 }), /metadata.version 4.5-IV0 is not yet stable/);
+  assert.throws(() => levels({ releaseVersion: '4.5' }), /Unknown metadata.version '4.5'. .*, 4.4-IV2$/);
   assert.throws(() => levels({ releaseVersion: '4.0' }, { 'metadata.version': 25 }), /Use --release-version instead/);
   assert.throws(() => levels({}, { 'group.version': 7 }), /No feature:group.version with feature level 7/);
   assert.throws(() => levels({}, { 'kraft.version': 0 }), /Cannot set kraft.version to 0 if/);

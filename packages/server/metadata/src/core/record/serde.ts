@@ -4,7 +4,7 @@
  * Layout: frameVersion varint (1) | type varint | version varint | fields of the record.
  * Source: org.apache.kafka.metadata.MetadataRecordSerde, AbstractApiMessageSerde.
  */
-import { assert, CorruptDataError } from '@skarab/base';
+import { assert, CorruptDataError, UnknownFormatError } from '@skarab/base';
 import { metadataRecordCodecs, Reader, type TypedRecordCodec, Writer } from '@skarab/protocol';
 import type { MetadataRecord } from './metadata-record.ts';
 
@@ -27,20 +27,39 @@ export function encodeMetadataRecord(record: MetadataRecord): Uint8Array {
   return writer.toBytes();
 }
 
-/** @throws CorruptDataError unless the bytes are exactly one record of a known type and version. */
+/**
+ * @throws UnknownFormatError for an unknown type or version.
+ * @throws CorruptDataError unless the bytes are exactly one record.
+ */
 export function decodeMetadataRecord(bytes: Uint8Array): MetadataRecord {
   const reader = new Reader(bytes, 0, MAX_ARRAY_LENGTH);
-  const frameVersion = reader.unsignedVarint();
-  if (frameVersion !== FRAME_VERSION) {
-    throw new CorruptDataError(`Metadata record has frame version ${frameVersion}; only ${FRAME_VERSION} is supported`);
-  }
-  const type = reader.unsignedVarint();
-  const version = reader.unsignedVarint();
-  const entry = metadataRecordCodecs.get(type);
-  if (entry === undefined) throw new CorruptDataError(`Unknown metadata record type ${type}`);
-  if (version > entry.versions.max) throw new CorruptDataError(`Unknown version ${version} of ${entry.name}`);
+  const { entry, version } = readFrame(reader);
   const data = entry.codec.decode(reader, version);
   if (reader.remaining > 0) throw new CorruptDataError(`${reader.remaining} bytes remain after a ${entry.name}`);
   // The cast is safe: each codec returns the fields of its own record type, which the type system cannot express.
   return { type: entry.name, version, data } as unknown as MetadataRecord;
+}
+
+/**
+ * Returns the type of an encoded record without decoding its fields.
+ *
+ * @throws UnknownFormatError for an unknown type or version.
+ */
+export function metadataRecordType(bytes: Uint8Array): string {
+  return readFrame(new Reader(bytes)).entry.name;
+}
+
+function readFrame(reader: Reader): { entry: TypedRecordCodec; version: number } {
+  const frameVersion = reader.unsignedVarint();
+  if (frameVersion !== FRAME_VERSION) {
+    throw new UnknownFormatError(
+      `Metadata record has frame version ${frameVersion}; only ${FRAME_VERSION} is supported`,
+    );
+  }
+  const type = reader.unsignedVarint();
+  const version = reader.unsignedVarint();
+  const entry = metadataRecordCodecs.get(type);
+  if (entry === undefined) throw new UnknownFormatError(`Unknown metadata record type ${type}`);
+  if (version > entry.versions.max) throw new UnknownFormatError(`Unknown version ${version} of ${entry.name}`);
+  return { entry, version };
 }
