@@ -20,6 +20,7 @@ test('kafka-acls adds, lists and removes ACLs as with JVM Kafka', (t) =>
       await acls('--add --allow-principal User:alice --producer --topic t --idempotent');
       await acls('--add --allow-principal User:bob --consumer --topic pre --group g --resource-pattern-type prefixed');
       await acls('--add --deny-principal User:carol --deny-host 10.0.0.1 --operation All --topic *');
+      await acls('--add --deny-principal User:carol --deny-host 2001:db8::/32 --operation All --topic *');
       await acls('--add --allow-principal User:dave --operation CreateTokens --user-principal User:bob');
       await acls('--add --allow-principal User:dave --operation Describe --transactional-id x --delegation-token d');
       await acls('--list');

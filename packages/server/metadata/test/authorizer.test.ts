@@ -9,7 +9,7 @@ import type { StandardAcl } from '../src/core/image/acls-image.ts';
 import { PersistentMap } from '../src/core/persistent-map.ts';
 
 const { OPERATIONS, PATTERN_TYPES, PERMISSION_TYPES, RESOURCE_TYPES } = aclNames;
-const WORLDS = 400;
+const WORLDS = 800;
 const ACTIONS = 25;
 const request: RequestDetails = {
   apiKey: 0,
@@ -28,14 +28,20 @@ test('decides like Kafka’s StandardAuthorizer', async (t) => {
   const operations = OPERATIONS.slice(3) as AclOperation[];
   const types = ['TOPIC', 'GROUP'] as ResourceType[];
   const names = ['a', 'ab', 'abc', 'b'];
-  const hosts = ['10.0.0.1', '10.0.0.2'];
+  const hosts = ['10.0.0.1', '10.0.0.2', '10.0.0.255', '200.1.0.0', '0:0:0:0:0:0:0:1', '2001:db8:0:0:0:0:0:7'];
+  // Invalid ranges can be in a cluster that an older release has run.
+  const ranges = [
+    ...['10.0.0.0/8', '10.0.0.1/31', '10.0.0.2/32', '10.0.0.77/24', '0.0.0.0/0', '128.0.0.0/1', '010.0.0.0/30'],
+    ...['::/0', '::1/128', '2001:DB8::/32', '2001:db8::8/125', '[2001:db8::]/64'],
+    ...['10.0.0.0/33', '10.0.0/8', '::ffff:10.0.0.0/104', '::/129', '/'],
+  ];
 
   const randomAcl = (): StandardAcl => ({
     resourceType: RESOURCE_TYPES.indexOf(oneOf(types)),
     resourceName: oneOf([...names, '*']),
     patternType: PATTERN_TYPES.indexOf(oneOf(['LITERAL', 'PREFIXED'])),
     principal: oneOf(['User:alice', 'User:bob', 'User:*']),
-    host: oneOf([...hosts, '*', '*']),
+    host: oneOf([oneOf(hosts), oneOf(ranges), oneOf(ranges), '*', '*']),
     operation: OPERATIONS.indexOf(oneOf(['ALL', 'READ', 'WRITE', 'ALTER', 'ALTER_CONFIGS', ...operations])),
     permissionType: PERMISSION_TYPES.indexOf(oneOf(['ALLOW', 'ALLOW', 'DENY'])),
   });

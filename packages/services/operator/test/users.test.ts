@@ -221,6 +221,18 @@ test('a password comes only from a Secret of the same namespace that belongs to 
   assert.match(secretText(view.find(SECRET, 'dan'), 'sasl.jaas.config')!, /password="a\\"b";$/);
 });
 
+test('an ACL may have a CIDR range as its host, and an invalid range is reported', async (t) => {
+  const view = await start(t);
+  const userWith = (host: string) => ({
+    authentication: SCRAM,
+    authorization: { type: 'simple', acls: [{ ...READ, host }] },
+  });
+  view.put(USER, 'ida', userWith('10.0.0.0/8'));
+  view.put(USER, 'joe', userWith('10.0.0.0/33'));
+  await view.reaches(USER, 'ida');
+  await view.reaches(USER, 'joe', /Invalid CIDR notation/);
+});
+
 test('ACLs are refused in a cluster that would not check them', async (t) => {
   const view = await start(t, {});
   view.put(USER, 'eve', { authentication: SCRAM, authorization: { type: 'simple', acls: [READ] } });

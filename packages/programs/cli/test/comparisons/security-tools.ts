@@ -28,6 +28,8 @@ const calls: readonly string[] = [
   acls('--add --allow-principal User:alice --topic orders --operation Read --operation describeconfigs'),
   acls('--add --allow-principal User:alice --topic orders --operation Read'),
   acls('--add --allow-principal User:* --deny-principal User:bob --deny-host 10.0.0.1 --deny-host 10.0.0.2 --cluster'),
+  acls('--add --deny-principal User:bob --deny-host 10.0.0.0/8 --topic ranges'),
+  acls('--add --deny-principal User:bob --deny-host 10.0.0.0/33 --topic ranges'),
   acls(
     '--add --allow-principal User:carol --producer --consumer --idempotent --topic orders --group g --transactional-id x',
   ),

@@ -26,8 +26,14 @@ export const options = {
     value: 'PRINCIPAL',
     help: 'As --allow-principal, but denies access, and overrides it. May be repeated.',
   },
-  'allow-host': { value: 'HOST', help: 'An address from which access is allowed; all by default. May be repeated.' },
-  'deny-host': { value: 'HOST', help: 'An address from which access is denied; all by default. May be repeated.' },
+  'allow-host': {
+    value: 'HOST',
+    help: 'An address or CIDR range from which access is allowed; all by default. May be repeated.',
+  },
+  'deny-host': {
+    value: 'HOST',
+    help: 'An address or CIDR range from which access is denied; all by default. May be repeated.',
+  },
   principal: {
     value: 'PRINCIPAL',
     isOptional: true,

@@ -110,7 +110,13 @@ export function Acls() {
           hint="* stands for all. The cluster’s name is kafka-cluster."
           isRequired
         />
-        <Field label="Host" name="host" initial="*" isRequired />
+        <Field
+          label="Host"
+          name="host"
+          initial="*"
+          hint="An IP address, a CIDR range such as 10.0.0.0/8, or * for any."
+          isRequired
+        />
       </ActionButton>
     </RemoteList>
   );

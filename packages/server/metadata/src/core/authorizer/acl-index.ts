@@ -2,7 +2,9 @@
  * The ACLs of an image, indexed by resource name and by prefix.
  */
 import { getOrInsert } from '@skarab/base';
+import { canonicalAddress } from '@skarab/security';
 import type { AclsImage, StandardAcl } from '../image/acls-image.ts';
+import { type AddressRange, isRangeNotation, parseAddressRange, rangeIncludes } from './address-range.ts';
 
 /** The wildcard. As a resource name it matches all resources of a type, and as a host it matches all hosts. */
 export const WILDCARD = '*';
@@ -23,6 +25,8 @@ export class AclIndex {
   /** The indexed image. */
   readonly image: AclsImage;
   readonly #byType = new Map<number, TypeEntries>();
+  /** The valid ranges among the hosts. An invalid one may have been stored before Kafka 4.4, and matches nobody. */
+  readonly #ranges = new Map<string, AddressRange>();
 
   constructor(image: AclsImage) {
     this.image = image;
@@ -32,7 +36,16 @@ export class AclIndex {
       if (acl.patternType === PREFIXED) entries.prefixLengths.add(acl.resourceName.length);
       const byName = acl.patternType === PREFIXED ? entries.prefixed : entries.byName;
       getOrInsert(byName, acl.resourceName, () => []).push(acl);
+      const range = isRangeNotation(acl.host) ? parseAddressRange(acl.host) : undefined;
+      if (typeof range === 'object') this.#ranges.set(acl.host, range);
     }
+  }
+
+  /** Whether the host of an indexed ACL applies to a client's address. */
+  matchesHost({ host }: StandardAcl, address: string): boolean {
+    if (host === WILDCARD || host === address) return true;
+    const range = this.#ranges.get(host);
+    return range === undefined ? canonicalAddress(host) === address : rangeIncludes(range, address);
   }
 
   /** Returns the ACLs for all resources of a type. */

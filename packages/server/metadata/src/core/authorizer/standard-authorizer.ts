@@ -3,10 +3,10 @@
  *
  * An ACL that denies an operation takes precedence over ACLs that allow it. A resource without any ACL follows the
  * configured default. If a resource has ACLs but none of them allows the operation, the operation is denied. Source:
- * org.apache.kafka.metadata.authorizer.StandardAuthorizer, StandardAuthorizerData; KIP-801, KIP-679.
+ * org.apache.kafka.metadata.authorizer.StandardAuthorizer, StandardAuthorizerData; KIP-801, KIP-679, KIP-1276.
  */
 import { ApiError, ErrorCode } from '@skarab/protocol';
-import { type Action, type Authorizer, aclNames, canonicalAddress, formatPrincipal } from '@skarab/security';
+import { type Action, type Authorizer, aclNames, formatPrincipal } from '@skarab/security';
 import type { AclsImage, StandardAcl } from '../image/acls-image.ts';
 import { AclIndex, WILDCARD } from './acl-index.ts';
 
@@ -57,7 +57,7 @@ export class StandardAuthorizer implements Authorizer {
     let isAllowed = false;
     for (const acl of index.about(RESOURCE_TYPES.indexOf(action.resourceType), action.resourceName)) {
       isMentioned = true;
-      if (!isAbout(acl, action)) continue;
+      if (!isAbout(index, acl, action)) continue;
       if (acl.permissionType === DENY) {
         if (isOperation(acl, action.operation)) return false;
       } else if (isOperation(acl, action.operation) || implies(acl, action.operation)) isAllowed = true;
@@ -67,9 +67,11 @@ export class StandardAuthorizer implements Authorizer {
 
   authorizeByResourceType(action: Omit<Action, 'resourceName'>): boolean {
     if (this.authorize({ ...action, resourceName: NO_RESOURCE })) return true;
-    const acls = (this.#currentIndex()?.ofType(RESOURCE_TYPES.indexOf(action.resourceType)) ?? []).filter(
-      (acl) => isAbout(acl, action) && isOperation(acl, action.operation),
-    );
+    const index = this.#currentIndex();
+    if (index === undefined) return false;
+    const acls = index
+      .ofType(RESOURCE_TYPES.indexOf(action.resourceType))
+      .filter((acl) => isAbout(index, acl, action) && isOperation(acl, action.operation));
     const denied = acls.filter(({ permissionType }) => permissionType === DENY);
     if (denied.some(isForAll)) return false;
     return acls.some(
@@ -84,11 +86,8 @@ export class StandardAuthorizer implements Authorizer {
   }
 }
 
-function isAbout({ principal, host }: StandardAcl, action: Omit<Action, 'resourceName'>): boolean {
-  return (
-    (principal === ANY_USER || principal === formatPrincipal(action.principal)) &&
-    (host === WILDCARD || host === action.host || canonicalAddress(host) === action.host)
-  );
+function isAbout(index: AclIndex, acl: StandardAcl, { principal, host }: Omit<Action, 'resourceName'>): boolean {
+  return (acl.principal === ANY_USER || acl.principal === formatPrincipal(principal)) && index.matchesHost(acl, host);
 }
 
 function isOperation({ operation }: StandardAcl, requested: string): boolean {

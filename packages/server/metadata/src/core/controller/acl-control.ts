@@ -1,7 +1,7 @@
 /**
  * Decides on CreateAcls and DeleteAcls, and describes the ACLs of an image.
  *
- * Source: org.apache.kafka.controller.AclControlManager, kafka.server.AclApis; KIP-290, KIP-801.
+ * Source: org.apache.kafka.controller.AclControlManager, kafka.server.AclApis; KIP-290, KIP-801, KIP-1276.
  */
 import { getOrInsert, type Random, randomUuid, type Uuid } from '@skarab/base';
 import {
@@ -23,10 +23,12 @@ import {
   newRemoveAccessControlEntryRecord,
 } from '@skarab/protocol';
 import { aclNames } from '@skarab/security';
+import { isRangeNotation, parseAddressRange } from '../authorizer/address-range.ts';
+import { isCidrAclSupported } from '../feature/metadata-version.ts';
 import { type AclsImage, aclKey, aclRecord, type StandardAcl } from '../image/acls-image.ts';
 import type { MetadataRecord } from '../record/metadata-record.ts';
 import type { ControllerState } from './controller-state.ts';
-import { type Decision, decideAtomically, reject } from './decision.ts';
+import { type Decision, decideAtomically, type ErrorValue, failure, reject } from './decision.ts';
 
 const { OPERATIONS, PATTERN_TYPES, PERMISSION_TYPES, RESOURCE_TYPES } = aclNames;
 
@@ -51,6 +53,8 @@ export function createAcls(
   const results = request.creations.map((creation) => {
     const reason = reasonInvalid(creation);
     if (reason !== null) return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: reason };
+    const error = checkHost(creation.host, state.metadataVersion);
+    if (error !== null) return { errorCode: error.code, errorMessage: error.message };
     const acl = aclOf(creation);
     if (!existing.has(aclKey(acl))) {
       existing.add(aclKey(acl));
@@ -157,6 +161,20 @@ function reasonInvalid(creation: AclCreation): string | null {
     `Could not parse principal from \`${principal}\` (no colon is present separating the principal type from the ` +
     'principal name)'
   );
+}
+
+function checkHost(host: string, metadataVersion: number): ErrorValue | null {
+  if (host === '') return failure(ErrorCode.INVALID_REQUEST, 'Host pattern cannot be null or empty');
+  if (!isRangeNotation(host)) return null;
+  // At a lower level, the cluster may have nodes that would ignore the rule.
+  if (!isCidrAclSupported(metadataVersion)) {
+    const message = 'CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.';
+    return failure(ErrorCode.UNSUPPORTED_VERSION, message);
+  }
+  const range = parseAddressRange(host);
+  return typeof range === 'string'
+    ? failure(ErrorCode.INVALID_REQUEST, `Invalid CIDR notation '${host}': ${range}`)
+    : null;
 }
 
 function reasonInvalidFilter(filter: DeleteAclsFilter): string | null {

@@ -139,6 +139,10 @@ const isElrSupported = atLeast(23);
 export const isCordonedLogDirsSupported = atLeast(30);
 /** Whether formatting writes the bootstrap records to the first snapshot, where Kafka 4.3 ignores them (KIP-1170). */
 export const isBootstrapInFirstSnapshot = atLeast(31);
+/** Address ranges as the hosts of ACLs (KIP-1276). */
+export const isCidrAclSupported = atLeast(32);
+/** Unregistration of controllers (KIP-1312). */
+export const isControllerUnregistrationSupported = atLeast(33);
 
 /** Returns the version of RegisterBrokerRecord to write at `level`. */
 export function registerBrokerRecordVersion(level: number): number {
