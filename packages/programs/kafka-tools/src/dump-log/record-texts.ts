@@ -92,9 +92,16 @@ function coordinatorValue({ value: codec }: CoordinatorRecordCodec, bytes: Uint8
   const version = reader.int16();
   const value = codec.decode(reader, version) as { protocolType?: string };
   const json = recordJson(codec.name, value, version);
-  const readable = value.protocolType === 'consumer' ? withConsumerProtocol(json) : json;
+  const readable = value.protocolType === 'consumer' ? withConsumerProtocol(json) : withTransactionState(json);
   return `{"version":"${version}","data":${readable}}`;
 }
+
+/** The names of the transaction states, by ID. */
+const TRANSACTION_STATES =
+  'Empty Ongoing PrepareCommit PrepareAbort CompleteCommit CompleteAbort Dead PrepareEpochFence'.split(' ');
+
+const withTransactionState = (json: string): string =>
+  json.replace(/"transactionStatus":(-?\d+)/, (_, id) => `"transactionStatus":"${TRANSACTION_STATES[id] ?? id}"`);
 
 const CONSUMER_PROTOCOL = {
   subscription: ['ConsumerProtocolSubscription', decodeConsumerProtocolSubscription],

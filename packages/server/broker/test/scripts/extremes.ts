@@ -110,13 +110,6 @@ async function oddNames(r: Recorder): Promise<void> {
 
 export const extremesScript: Script = {
   name: 'extremes',
-  differences: [
-    {
-      title: 'too many partitions',
-      reason: 'JVM Kafka fails internally after assigning the replicas; Skarab returns the error of CreateTopics',
-      ours: 'CreatePartitions v3: { throttleTimeMs: 0, results: [{ name: "extremes", errorCode: 44, errorMessage: "Excessively large number of partitions per request." }] }',
-    },
-  ],
   run: async (r, { port }) => {
     await makeTopic(r, TOPIC);
     await groupsReady(port);

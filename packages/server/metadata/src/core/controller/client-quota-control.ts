@@ -111,6 +111,7 @@ function keysOf(
 function reasonInvalidValue(keys: QuotaKeys, { key, value }: OpData): string | null {
   const kind = Object.hasOwn(keys, key) ? keys[key] : undefined;
   if (kind === undefined) return `Invalid configuration key ${key}`;
+  if (!Number.isFinite(value)) return `Quota ${key} must be a finite number`;
   if (!(value > 0)) return `Quota ${key} must be greater than 0`;
   if (kind === 'any') return null;
   if (value > kind.max) return `Proposed value for ${key} is too large for ${kind.type}.`;

@@ -18,7 +18,14 @@ import type { TopicImage } from '../image/topics-image.ts';
 import type { MetadataRecord } from '../record/metadata-record.ts';
 import { type PartitionRegistration, partitionToRecord } from '../registration/partition-registration.ts';
 import type { ControllerState } from './controller-state.ts';
-import { type Decision, decideAtomically, type ErrorValue, failure, MAX_RECORDS_PER_BATCH } from './decision.ts';
+import {
+  type Decision,
+  decideAtomically,
+  type ErrorValue,
+  failure,
+  MAX_RECORDS_PER_BATCH,
+  reject,
+} from './decision.ts';
 import type { PartitionPlanner, Planned } from './partition-planner.ts';
 import type { ControllerRequestContext, TopicPredicate } from './request-context.ts';
 
@@ -45,13 +52,18 @@ export class PartitionCreation {
     for (const name of duplicates)
       results.push(result(name, failure(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.')));
 
+    // Check the limit before placing any replica, which takes memory for each partition.
+    const accepted = new Set(request.topics.filter(({ name }) => !duplicates.has(name) && mayAlter(name)));
+    if (this.#countAdditional(accepted) > MAX_RECORDS_PER_BATCH)
+      return reject(ErrorCode.POLICY_VIOLATION, 'Excessively large number of additional partitions per request.');
+
     for (const topic of request.topics) {
       if (duplicates.has(topic.name)) continue;
-      if (!mayAlter(topic.name)) {
+      if (!accepted.has(topic)) {
         results.push(result(topic.name, failure(ErrorCode.TOPIC_AUTHORIZATION_FAILED)));
         continue;
       }
-      const created = this.#create(context, topic, MAX_RECORDS_PER_BATCH - records.length);
+      const created = this.#create(context, topic);
       if (!('error' in created)) for (const record of created.plan) records.push(record);
       results.push(result(topic.name, 'error' in created ? created.error : failure(ErrorCode.NONE)));
     }
@@ -59,8 +71,17 @@ export class PartitionCreation {
     return decideAtomically(records, newCreatePartitionsResponse({ results }), request.validateOnly);
   }
 
-  /** Plans the new partitions of one topic. `room` is the number of partitions that the request may still create. */
-  #create(context: ControllerRequestContext, request: CreatePartitionsTopic, room: number): Planned<MetadataRecord[]> {
+  #countAdditional(topics: Iterable<CreatePartitionsTopic>): number {
+    let sum = 0;
+    for (const { name, count } of topics) {
+      const topic = this.#state.image.topics.byName.get(name);
+      if (topic !== undefined) sum += Math.max(0, count - topic.partitions.length);
+    }
+    return sum;
+  }
+
+  /** Plans the new partitions of one topic. */
+  #create(context: ControllerRequestContext, request: CreatePartitionsTopic): Planned<MetadataRecord[]> {
     const topic = this.#state.image.topics.byName.get(request.name);
     if (topic === undefined) return { error: failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) };
 
@@ -84,13 +105,6 @@ export class PartitionCreation {
         `Attempted to add ${additional} additional partition(s), but only ${request.assignments.length} ` +
         'assignment(s) were specified.';
       return { error: failure(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message) };
-    }
-
-    // Check the partition limit before placing the replicas. JVM Kafka checks the limit only afterwards, and then
-    // responds with UNKNOWN_SERVER_ERROR.
-    if (additional > room) {
-      const message = 'Excessively large number of partitions per request.';
-      return { error: failure(ErrorCode.POLICY_VIOLATION, message) };
     }
 
     const throttleMs = context.chargePartitionMutations?.(additional) ?? null;
