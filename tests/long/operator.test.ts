@@ -78,10 +78,10 @@ async function upgrade(cluster: OperatedCluster): Promise<void> {
   for (const machine of ['1', '2', '3'])
     await kubernetes.local!('on', machine, 'ctr', '-n', 'k8s.io', 'images', 'tag', kubernetes.image, image);
   await cluster.applyPool('nodes', 3, DUAL, jbod([0, 1]));
-  await cluster.change({ image, metadataVersion: '4.3-IV0' });
+  await cluster.change({ image, metadataVersion: '4.4-IV2' });
   await cluster.untilReady();
   assert.deepEqual(await cluster.pods('.spec.containers[0].image'), [image, image, image]);
-  assert.equal(await cluster.read('kafka/shop', '.status.kafkaMetadataVersion'), '4.3-IV0');
+  assert.equal(await cluster.read('kafka/shop', '.status.kafkaMetadataVersion'), '4.4-IV2');
   for (const [, leader, first] of (await cluster.tool('topics', '--describe --topic orders')).matchAll(
     /Leader: (\d+)\s+Replicas: (\d+)/g,
   ))

@@ -84,6 +84,7 @@ test('controllers go from three to five and back, and one that loses its volume 
       [0, 1, 2],
     ],
   );
+  assert.deepEqual([...world.kafka.registeredControllers].sort(), [0, 1, 2]);
 
   const before = world.kafka.voters[1]!;
   world.annotate(POD, 'c-a-1', 'strimzi.io/delete-pod-and-pvc');
@@ -97,10 +98,21 @@ test('the controllers move to a pool of their own, and the old nodes remain brok
   world.applyPool('a', { roles: ['broker'] });
   await world.untilReady();
   assert.deepEqual(votersOf(world), [3, 4, 5]);
+  assert.deepEqual([...world.kafka.registeredControllers].sort(), [3, 4, 5]);
   assert.deepEqual(
     [0, 1, 2].map((id) => world.kafka.processes.get(id)!.config.get('process.roles')),
     ['broker', 'broker', 'broker'],
   );
+});
+
+test('a controller that left before metadata version 4.4 is unregistered after the upgrade', async (t) => {
+  const world = await World.withCluster(t, { kafka: { metadataVersion: '4.3' } });
+  world.kafka.metadataLevel = 30;
+  world.kafka.registeredControllers.add(7);
+  await world.untilReady();
+  assert.ok(world.kafka.registeredControllers.has(7));
+  world.applyKafka({ kafka: { metadataVersion: '4.4' } });
+  await world.until(() => !world.kafka.registeredControllers.has(7));
 });
 
 test('ephemeral controllers survive a roll, and begin again when all pods are lost', async (t) => {

@@ -34,6 +34,7 @@ export class KafkaModel implements NodeClient {
   readonly partitions: Partition[] = [];
   /** The dynamic configurations of the registered brokers. */
   readonly brokers = new Map<number, Record<string, string>>();
+  readonly registeredControllers = new Set<number>();
   readonly config: Record<string, string> = { 'min.insync.replicas': '1' };
   /** How long a node recovers, how long its replicas then need, and how long it takes to catch up with the quorum. */
   readonly recoveryMs = new Map<number, number>();
@@ -47,7 +48,7 @@ export class KafkaModel implements NodeClient {
   voters: { id: number; directoryId: string }[] = [];
   leaderId: number | undefined;
   elections = 0;
-  metadataLevel = 30;
+  metadataLevel = 33;
   onAction: (action: KafkaAction) => void = () => {};
   #move: { readonly endMs: number; readonly end: () => void } | undefined;
   #nowMs = 0;
@@ -111,6 +112,7 @@ export class KafkaModel implements NodeClient {
 
     for (const process of this.processes.values()) {
       const { id, startedMs } = process;
+      if (has(process, 'controller') && this.leaderId !== undefined) this.registeredControllers.add(id);
       if (!has(process, 'broker') || this.leaderId === undefined) continue;
       if (!this.brokers.has(id)) this.brokers.set(id, {});
       if (this.lagging.has(id)) {
@@ -165,6 +167,10 @@ export class KafkaModel implements NodeClient {
       if (this.#liveVoters().length * 2 <= this.voters.length)
         this.harms.push(`removing voter ${action.id} cost the quorum its majority`);
       this.advance(this.#nowMs);
+    } else if (action.type === 'unregisterController') {
+      if (this.metadataLevel < 33) throw new Error('UNSUPPORTED_VERSION');
+      if (has(this.processes.get(action.id), 'controller')) this.harms.push(`controller ${action.id} still runs`);
+      if (!this.registeredControllers.delete(action.id)) throw new Error('CONTROLLER_ID_NOT_REGISTERED');
     } else if (action.type === 'unregister') {
       if (this.partitions.some(({ replicas }) => replicas.includes(action.id)))
         this.harms.push(`broker ${action.id} was removed with replicas`);
@@ -245,7 +251,7 @@ export class KafkaModel implements NodeClient {
         isFetching: true,
         isCaughtUp: this.#isCaughtUp(process),
       }));
-    return { leaderId, members: [...voters, ...observers] };
+    return { leaderId, members: [...voters, ...observers], registeredIds: [...this.registeredControllers] };
   }
 
   /** A broker leaves out the cordoned directories that it no longer has. */

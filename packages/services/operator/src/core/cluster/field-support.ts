@@ -1,4 +1,5 @@
 /** The support level of each field of Kafka and KafkaNodePool. */
+import { KAFKA_VERSION } from '@skarab/base';
 import { type FieldSupportMap, ignored, nestedIn, oneOf, rejected, supported } from '../field-support.ts';
 import { CONTAINER_FIELDS, POD_FIELDS } from '../templates.ts';
 
@@ -42,7 +43,7 @@ const LISTENER: FieldSupportMap = {
 
 const KAFKA_SECTION: FieldSupportMap = {
   version: supported(
-    'Every image is Kafka 4.3.1. An older version of 4 causes a warning, and chooses the default of metadataVersion.',
+    `Every image is Kafka ${KAFKA_VERSION}. An older version of 4 causes a warning, and chooses the default of metadataVersion.`,
   ),
   metadataVersion: supported('It is raised after all nodes run the new image, and never lowered.'),
   image: supported("It must be a Skarab image. A Strimzi image is replaced by the operator's own, with a warning."),

@@ -18,6 +18,8 @@ export interface QuorumMember {
 export interface QuorumState {
   readonly leaderId: number;
   readonly members: readonly QuorumMember[];
+  /** The IDs of the controllers that are registered in the metadata log, running or not. */
+  readonly registeredIds: readonly number[];
 }
 
 export interface PartitionState {

@@ -1,4 +1,5 @@
 /** The resources KafkaConnect, KafkaConnector and KafkaMirrorMaker2. */
+import { KAFKA_VERSION } from '@skarab/base';
 import type { ConfigValues } from '../config-values.ts';
 import { type FieldSupportMap, ignored, nestedIn, oneOf, rejected, supported } from '../field-support.ts';
 import { STRIMZI_API } from '../kinds.ts';
@@ -67,7 +68,7 @@ const NO_BUILD = ignored('No image is built.');
 
 const WORKERS: FieldSupportMap = {
   ...WORKLOAD_FIELDS,
-  version: supported('Every image is Kafka 4.3.1. Another version causes a warning.'),
+  version: supported(`Every image is Kafka ${KAFKA_VERSION}. Another version causes a warning.`),
   jvmOptions: ignored("There is no JVM. A worker sizes its memory from the container's memory limit."),
   '{jmxOptions,template.jmxSecret}': ignored('There is no JMX.'),
   metricsConfig: ignored("Skarab's metrics are always at /metrics of port 8083."),

@@ -40,6 +40,8 @@ export async function performAction(
       const { executions } = await connection.rebalancer();
       return executions.forget({ removedBrokers: [action.id], demotedBrokers: [action.id] });
     }
+    case 'unregisterController':
+      return controllers.unregisterController(action.id, LIMITS);
     case 'elect':
       return admin.electLeaders('PREFERRED', action.partitions, LIMITS);
     case 'upgrade':

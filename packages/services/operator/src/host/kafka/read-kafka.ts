@@ -22,6 +22,7 @@ const GONE = ['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'];
 
 export async function readQuorum(controllers: Admin): Promise<QuorumState> {
   const { leaderId, voters, observers } = await controllers.describeMetadataQuorum(LIMITS);
+  const { nodes } = await controllers.describeCluster(LIMITS);
   // These timestamps come from the leader's clock. The leader is always caught up, so the highest timestamp is the
   // current time on that clock.
   const nowMs = Math.max(...voters.map(({ lastCaughtUpTimestamp = 0 }) => lastCaughtUpTimestamp));
@@ -34,7 +35,11 @@ export async function readQuorum(controllers: Admin): Promise<QuorumState> {
       isFetching: nowMs - lastFetchTimestamp < FETCHING_MS,
       isCaughtUp: nowMs - lastCaughtUpTimestamp < CAUGHT_UP_MS,
     });
-  return { leaderId, members: [...voters.map(memberOf(true)), ...observers.map(memberOf(false))] };
+  return {
+    leaderId,
+    members: [...voters.map(memberOf(true)), ...observers.map(memberOf(false))],
+    registeredIds: nodes.map(({ nodeId }) => nodeId),
+  };
 }
 
 /**

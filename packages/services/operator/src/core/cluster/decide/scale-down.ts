@@ -18,7 +18,7 @@ import { POD } from '../../kinds.ts';
 import { isAnnotated } from '../../objects.ts';
 import { isBroker, isController, type NodeState, type VolumeState, withNode } from '../cluster-state.ts';
 import { logDirOf } from '../names.ts';
-import { type ClusterView, type KafkaState, partitionName } from '../observed.ts';
+import { type ClusterView, type KafkaState, partitionName, type QuorumState } from '../observed.ts';
 import { isReady, podOf, rolesOf } from '../pods.ts';
 import type { ClusterSpec } from '../spec/cluster-spec.ts';
 import { desiredRoles } from './membership.ts';
@@ -29,6 +29,8 @@ import { findLastCopy, reasonToKeepPod } from './volume-loss.ts';
 const CORDON = 'cordoned.log.dirs';
 /** The feature level of `metadata.version` 4.3-IV0, the first that supports `cordoned.log.dirs`. */
 const CORDON_LEVEL = 30;
+/** The feature level of `metadata.version` 4.4-IV2, the first at which a controller can be unregistered (KIP-1312). */
+const UNREGISTER_LEVEL = 33;
 /** How long replicas may move before the Kafka is NotReady. */
 const MOVE_MS = 86_400_000;
 const SKIP_CHECK = 'strimzi.io/skip-broker-scaledown-check';
@@ -52,6 +54,7 @@ export function* scaleDown(view: ClusterView): Phase {
   const { spec, clusterState } = view;
   const { kafka, quorum } = view.observed;
   if (kafka === undefined || quorum === undefined) return;
+  if (kafka.metadataLevel >= UNREGISTER_LEVEL) yield* unregisterControllers(view, quorum);
 
   for (const node of clusterState.nodes) {
     const cordons = [...cordon(view, kafka, node)];
@@ -74,6 +77,23 @@ export function* scaleDown(view: ClusterView): Phase {
     mode: 'remove-brokers',
     brokers,
   });
+}
+
+/**
+ * Unregisters the controllers that have left. Their registrations would block every feature level that their software
+ * did not support. A controller that still runs would register again, so its pod must be gone or have lost the role.
+ */
+function* unregisterControllers(view: ClusterView, { members, registeredIds }: QuorumState): Phase {
+  for (const id of registeredIds) {
+    const node = view.clusterState.nodes.find((one) => one.id === id);
+    const own = members.filter((member) => member.id === id);
+    const mayRun =
+      node === undefined
+        ? own.some(({ isFetching }) => isFetching)
+        : isController(node) || rolesOf(podOf(view, node)).includes('controller');
+    if (!mayRun && !own.some(({ isVoter }) => isVoter))
+      yield step(`Unregister controller ${id}`, { type: 'unregisterController', id });
+  }
 }
 
 /**

@@ -59,6 +59,7 @@ export type KafkaAction =
   | { readonly type: 'addVoter'; readonly id: number; readonly directoryId: string; readonly host: string }
   | { readonly type: 'removeVoter'; readonly id: number; readonly directoryId: string }
   | { readonly type: 'unregister'; readonly id: number }
+  | { readonly type: 'unregisterController'; readonly id: number }
   | { readonly type: 'elect'; readonly partitions: readonly { readonly topic: string; readonly partition: number }[] }
   | { readonly type: 'upgrade'; readonly level: number }
   | { readonly type: 'move'; readonly mode: 'add-brokers' | 'remove-brokers'; readonly brokers: readonly number[] };
