@@ -410,6 +410,7 @@ const cluster: readonly AccessRule[] = [
     topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
   }),
   rule(ApiKey.UNREGISTER_BROKER, [['ALTER CLUSTER']], { brokerId: 77 }),
+  rule(ApiKey.UNREGISTER_CONTROLLER, [['ALTER CLUSTER']], { controllerId: 77 }),
   rule(ApiKey.ADD_RAFT_VOTER, [['ALTER CLUSTER']], { clusterId: 'none', voterId: 77 }),
   rule(ApiKey.REMOVE_RAFT_VOTER, [['ALTER CLUSTER']], { clusterId: 'none', voterId: 77 }),
   ...[ApiKey.UPDATE_RAFT_VOTER, ApiKey.VOTE, ApiKey.BEGIN_QUORUM_EPOCH, ApiKey.END_QUORUM_EPOCH].map((apiKey) =>

@@ -80,4 +80,28 @@ test('controllers are added and removed, through controllers and through brokers
       'all replicas to be in sync',
     );
   });
+
+  await t.test('unregisters a controller that has stopped', async () => {
+    const [voters, leader] = [await votersOf(tools, broker), await leaderOf(tools, broker)];
+    const leaving = voters.find((id) => id !== leader)!;
+    const directory = await directoryOf(leaving);
+    const server = `--bootstrap-controller 127.0.0.1:${cluster.node(leader).controllerPort}`;
+    const registered = async () =>
+      (await mustRun(tools, 'cluster', `list-endpoints ${server}`)).match(/^\d+/gm)?.sort();
+
+    await mustRun(tools, 'metadata-quorum', `${server} remove-controller -i ${leaving} -d ${directory}`);
+    await cluster.node(leaving).stop();
+    assert.deepEqual(await registered(), ['1', '2', '3']);
+    await mustRun(
+      tools,
+      'cluster',
+      `unregister-controller --id ${leaving} --bootstrap-server 127.0.0.1:${cluster.node(leader).port}`,
+    );
+
+    const others = [1, 2, 3].filter((id) => id !== leaving).map(String);
+    assert.deepEqual(await registered(), others);
+    // JVM Kafka reads the record that Skarab has written.
+    await cluster.node(leader).replaceWith(tools.jvm);
+    assert.deepEqual(await registered(), others);
+  });
 });

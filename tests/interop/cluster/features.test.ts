@@ -10,7 +10,7 @@ const MASK: Mask = [
   [/\s+/g, ' '],
 ];
 
-const newest = 'upgrade --release-version 4.3';
+const newest = 'upgrade --release-version 4.4';
 
 /** Describes the features on every node, once the node knows this level. */
 async function describe(s: ClusterSession, feature: string, level: string): Promise<void> {
@@ -48,14 +48,17 @@ test('upgrades and downgrades features like JVM Kafka', (t) =>
       await describe(s, 'metadata.version', '4.1-IV1');
       await s.via(3, 'features', 'upgrade --metadata 4.0-IV3');
       await s.via(3, 'features', 'downgrade --metadata 3.9-IV0');
+      await s.via(2, 'cluster', 'unregister-controller --id 9');
 
       // After its election, the leader learns what its voters support only after a fetch timeout (2 s).
       await s.untilVia(3, 'features', `${newest} --dry-run`, (text) => !text.includes('not all of the voters support'));
       await s.via(3, 'features', newest);
-      await describe(s, 'metadata.version', '4.3-IV0');
+      await describe(s, 'metadata.version', '4.4-IV2');
       await restart(s);
-      await describe(s, 'share.version', '1');
+      await describe(s, 'share.version', '2');
       await use(s, 'new');
+      await s.via(2, 'cluster', 'unregister-controller --id 9');
+      await s.via(1, 'features', 'downgrade --metadata 4.3-IV0 --dry-run');
       await s.via(1, 'features', 'downgrade --metadata 4.2-IV1 --dry-run');
       await s.via(1, 'features', 'downgrade --metadata 3.3-IV3');
 

@@ -34,7 +34,7 @@ test('describes the cluster as JVM Kafka does', (t) =>
     await s.tool('log-dirs', '--describe --topic-list nowhere');
 
     await s.tool('features', 'describe', { mask: [[/Epoch: \d+/g, 'Epoch: N']] });
-    await s.tool('features', 'upgrade --release-version 4.3');
+    await s.tool('features', 'upgrade --release-version 4.4');
     await s.tool('features', 'downgrade --feature transaction.version=1 --dry-run');
     await s.tool('features', 'upgrade --feature no.such=1');
     await s.tool('features', 'upgrade --feature group.version=9');

@@ -24,6 +24,7 @@ const OF_NODES: readonly number[] = [
   ApiKey.BROKER_HEARTBEAT,
   ApiKey.UNREGISTER_BROKER,
   ApiKey.CONTROLLER_REGISTRATION,
+  ApiKey.UNREGISTER_CONTROLLER,
 ];
 const LIVE_IDS: readonly unknown[] = [1, 2, 3];
 

@@ -162,6 +162,7 @@ const SECURITY: Calls = {
 const CLUSTER: Calls = {
   describeCluster: (admin) => admin.describeCluster({ includeAuthorizedOperations: true }),
   unregisterBroker: (admin) => admin.unregisterBroker(77),
+  unregisterController: (admin) => admin.unregisterController(77),
   describeLogDirs: async (admin) => {
     const { logDirs } = await admin.describeLogDirs(1);
     return logDirs.map(({ replicas, error }) => [error, replicas.filter(({ topic }) => topic === 'payments').length]);

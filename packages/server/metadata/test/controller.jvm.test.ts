@@ -20,14 +20,14 @@ import { topicScenarios } from './controllers/topic-scenarios.ts';
 const registersControllers = (release: string): boolean => Number(release.split('.')[1]) >= 7 || release >= '4';
 
 test('handles the scripted scenarios like the JVM', async (t) => {
-  const controllers = await compared(t, '4.3', 'scenarios.txt');
+  const controllers = await compared(t, '4.4', 'scenarios.txt');
   if (controllers === undefined) return;
   const cluster = new Cluster(controllers);
   for (const { name, run } of [...topicScenarios, ...otherScenarios]) await t.test(name, () => run(cluster));
   await controllers.compareLogs();
 });
 
-for (const release of (process.env['RELEASES'] ?? '4.3,3.5').split(',')) {
+for (const release of (process.env['RELEASES'] ?? '4.4,3.5').split(',')) {
   test(`handles random requests at ${release} like the JVM`, async (t) => {
     const seed = SEED;
     const steps = Number(process.env['STEPS'] ?? 150);
@@ -44,7 +44,7 @@ async function compared(t: TestContext, release: string, file: string): Promise<
   if (jvm === undefined) return undefined;
   const theirs = await JvmController.start(jvm, release, registersControllers(release));
   t.after(() => theirs.stop());
-  const path = join(import.meta.dirname, 'testdata', 'controller-4.3.1', file);
+  const path = join(import.meta.dirname, 'testdata', 'controller', file);
   const reference: ReferenceController =
     process.env['SKARAB_RECORD'] === '1' ? new RecordingController(theirs, path) : theirs;
   return ComparedControllers.start(reference, release);

@@ -10,16 +10,16 @@ import { RecordedController } from './controllers/recorded-controller.ts';
 import { topicScenarios } from './controllers/topic-scenarios.ts';
 
 const recorded = (file: string): RecordedController =>
-  new RecordedController(join(import.meta.dirname, 'testdata', 'controller-4.3.1', file));
+  new RecordedController(join(import.meta.dirname, 'testdata', 'controller', file));
 
 test('handles the scripted scenarios like the recorded JVM', async (t) => {
-  const controllers = await ComparedControllers.start(recorded('scenarios.txt'), '4.3');
+  const controllers = await ComparedControllers.start(recorded('scenarios.txt'), '4.4');
   const cluster = new Cluster(controllers);
   for (const { name, run } of [...topicScenarios, ...otherScenarios]) await t.test(name, () => run(cluster));
   await controllers.compareLogs();
 });
 
-for (const release of ['4.3', '3.5']) {
+for (const release of ['4.4', '3.5']) {
   test(`handles random requests at ${release} like the recorded JVM`, async () => {
     const controllers = await ComparedControllers.start(recorded(`random-${release}.txt`), release);
     await runFuzzer(controllers, seededRandom(1), 150);

@@ -481,6 +481,14 @@ export class Admin implements AsyncDisposable {
     return this.#one(`cannot unregister broker ${brokerId}`, options, 'unregisterBroker', brokerId);
   }
 
+  /**
+   * Removes a controller that has been shut down for good, so that it no longer limits the feature levels. It needs
+   * `metadata.version` 4.4-IV2, and does not change the voters: call `removeRaftVoter` first.
+   */
+  unregisterController(controllerId: number, options: CallLimits = {}): Promise<void> {
+    return this.#one(`cannot unregister controller ${controllerId}`, options, 'unregisterController', controllerId);
+  }
+
   /** Returns the log directories of brokers, with their free space and the size of each replica. */
   async describeLogDirs<Brokers extends OneOrMany<number>>(
     brokerIds: Brokers,

@@ -1,7 +1,7 @@
 /**
  * The nodes of a cluster.
  */
-import { unregisterBrokerApi } from '@skarab/protocol';
+import { unregisterBrokerApi, unregisterControllerApi } from '@skarab/protocol';
 import { type AuthorizedOperation, authorizedOperations } from './acls.ts';
 import type { AdminCluster, DescribeClusterOptions } from './admin-cluster.ts';
 import type { ClusterNode } from './consumer-groups.ts';
@@ -46,4 +46,9 @@ export async function describeCluster(
 /** Removes a broker that has been shut down for good. */
 export async function unregisterBroker(access: AdminCluster, brokerId: number): Promise<void> {
   await access.call(unregisterBrokerApi, { brokerId });
+}
+
+/** Removes a controller that has been shut down for good (KIP-1312). */
+export async function unregisterController(access: AdminCluster, controllerId: number): Promise<void> {
+  await access.call(unregisterControllerApi, { controllerId });
 }

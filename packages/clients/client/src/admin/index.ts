@@ -4,7 +4,7 @@
  */
 export { createAcls, deleteAcls, describeAcls } from './acls.ts';
 export { AdminCluster, type AdminClusterOptions } from './admin-cluster.ts';
-export { describeCluster, unregisterBroker } from './cluster-nodes.ts';
+export { describeCluster, unregisterBroker, unregisterController } from './cluster-nodes.ts';
 export {
   alterConfigs,
   CONFIG_SOURCES,

@@ -30,6 +30,11 @@ const calls = (directory: string): readonly string[] => [
   'kafka-cluster unregister -b BROKER --id x',
   'kafka-cluster unregister -b BROKER --id 99999999999',
   'kafka-cluster unregister -b BROKER -i7',
+  'kafka-cluster unregister-controller -b BROKER',
+  'kafka-cluster unregister-controller -b BROKER -i 7',
+  'kafka-cluster unregister-controller -C CONTROLLER -i 1',
+  'kafka-cluster api-versions -b BROKER',
+  'kafka-cluster api-versions -C CONTROLLER',
 
   'kafka-features --bootstrap-server BROKER',
   'kafka-features --bootstrap-server BROKER --bootstrap-controller CONTROLLER describe',
@@ -46,6 +51,7 @@ const calls = (directory: string): readonly string[] => [
   features('upgrade --feature group.version=1 --dry-run'),
   features('upgrade --feature group.version=7 --feature share.version=1'),
   features('upgrade --feature nope=1'),
+  features('upgrade --release-version 4.4 --dry-run'),
   features('upgrade --release-version 4.3 --dry-run'),
   features('upgrade --release-version 4.3 --metadata 4.3-IV0'),
   features('upgrade --release-version 9.9'),
@@ -83,6 +89,8 @@ const calls = (directory: string): readonly string[] => [
   quorum('remove-controller -i 1 -d abcd'),
   quorum(`remove-controller -i 7 -d ${DIRECTORY_ID} --dry-run`),
   quorum(`remove-controller -i 7 -d ${DIRECTORY_ID}`),
+  quorum(`remove-controller -i 7 -d ${DIRECTORY_ID} --dry-run --unregister`),
+  quorum(`remove-controller -i 7 -d ${DIRECTORY_ID} --unregister`),
 
   'kafka-transactions list',
   transactions('nope'),

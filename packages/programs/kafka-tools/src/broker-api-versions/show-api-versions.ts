@@ -2,21 +2,30 @@
 import { KafkaError } from '@skarab/base';
 import { checkResponse } from '@skarab/client/admin';
 import { type ApiInfo, type ApiVersion, apis, apiVersionsApi, newApiVersionsRequest } from '@skarab/protocol';
+import type { AdminClient } from '../client/admin-client.ts';
 import type { BrokerApiVersionsContext } from './broker-api-versions-options.ts';
 
 export async function showApiVersions({ args, stdout, connect }: BrokerApiVersionsContext): Promise<void> {
-  const client = await connect();
+  await printApiVersions(await connect(), stdout, args.has('json'));
+}
+
+/** Prints the versions of the brokers, or of the controllers if the client connects to them. */
+export async function printApiVersions(
+  client: AdminClient,
+  stdout: BrokerApiVersionsContext['stdout'],
+  isJson: boolean,
+): Promise<void> {
   const request = newApiVersionsRequest({ clientSoftwareName: 'skarab', clientSoftwareVersion: '1' });
   const { brokers } = await client.describeCluster();
 
-  for (const { brokerId, host, port, rack, isFenced } of brokers) {
+  for (const { brokerId, host, port, rack, isFenced } of brokers.toSorted((a, b) => a.brokerId - b.brokerId)) {
     const name = `${host}:${port} (id: ${brokerId} rack: ${rack} isFenced: ${isFenced})`;
     try {
       const { errorCode, apiKeys } = await client.sendTo(brokerId, apiVersionsApi, request);
       checkResponse(errorCode);
       const versions = apiKeys.sort((a, b) => a.apiKey - b.apiKey);
       stdout.write(
-        args.has('json')
+        isJson
           ? `${JSON.stringify({ brokerId, host, port, apis: versions.map(versionJson) })}\n`
           : `${name} -> (\n\t${versionLines(versions).join(',\n\t')}\n)\n`,
       );

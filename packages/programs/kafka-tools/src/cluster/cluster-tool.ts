@@ -19,6 +19,13 @@ const commands = {
       ...connection,
     },
   },
+  'unregister-controller': {
+    help: 'Remove a controller that has been shut down for good.',
+    options: {
+      id: { short: 'i', value: 'ID', required: true, bits: 32, help: 'The controller.' },
+      ...connection,
+    },
+  },
   'list-endpoints': {
     help: 'Show the addresses of the brokers or controllers.',
     options: {
@@ -27,11 +34,15 @@ const commands = {
       json: { help: 'Print one JSON object per node.' },
     },
   },
+  'api-versions': {
+    help: 'Show which requests the brokers or controllers understand.',
+    options: { ...connection, json: { help: 'Print one JSON object per node.' } },
+  },
 } as const;
 
 export const clusterTool: KafkaTool = {
   name: 'cluster',
-  summary: 'show the ID and the nodes of the cluster, and unregister brokers',
+  summary: 'show the ID and the nodes of the cluster, and unregister nodes',
   description: ['For the state of the cluster, see skarab doctor.'],
   examples: ['skarab cluster list-endpoints --bootstrap-server localhost:9092 --include-fenced-brokers'],
   intro: 'The Kafka cluster tool.',

@@ -1,6 +1,8 @@
 /** The subcommands of `skarab cluster`. */
 import { StateError } from '@skarab/base';
-import { unregisterBroker } from '@skarab/client/admin';
+import { unregisterBroker, unregisterController } from '@skarab/client/admin';
+import { ApiError, ErrorCode } from '@skarab/protocol';
+import { printApiVersions } from '../broker-api-versions/show-api-versions.ts';
 import type { AdminClient } from '../client/admin-client.ts';
 import { columns } from '../columns.ts';
 import type { ToolContext } from '../kafka-tool.ts';
@@ -12,11 +14,25 @@ export async function manageCluster(context: ToolContext): Promise<void> {
   const client = await connect({ configFile: args.value('config') });
   if (args.command === 'cluster-id') stdout.write(`Cluster ID: ${(await client.describeCluster()).clusterId}\n`);
   else if (args.command === 'list-endpoints') await listEndpoints(client, context);
+  else if (args.command === 'api-versions') await printApiVersions(client, stdout, args.has('json'));
+  else if (args.command === 'unregister-controller') await removeController(client, context);
   else {
     const brokerId = args.integer('id')!;
     await unregisterBroker(client, brokerId);
     stdout.write(`Broker ${brokerId} is no longer registered.\n`);
   }
+}
+
+async function removeController(client: AdminClient, { args, stdout }: ToolContext): Promise<void> {
+  const controllerId = args.integer('id')!;
+  try {
+    await unregisterController(client, controllerId);
+  } catch (error) {
+    if (error instanceof ApiError && error.errorCode === ErrorCode.UNSUPPORTED_VERSION)
+      stdout.write('The target cluster does not support the controller unregistration API.\n');
+    throw error;
+  }
+  stdout.write(`Controller ${controllerId} is no longer registered.\n`);
 }
 
 async function listEndpoints(client: AdminClient, { args, stdout }: ToolContext): Promise<void> {

@@ -1,9 +1,9 @@
 /** `add-controller` and `remove-controller` of `skarab metadata-quorum`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { StateError, type Uuid } from '@skarab/base';
+import { KafkaError, StateError, type Uuid } from '@skarab/base';
 import type { VoterEndpoint } from '@skarab/client';
-import { addVoter, removeVoter } from '@skarab/client/admin';
+import { addVoter, removeVoter, unregisterController } from '@skarab/client/admin';
 import { parseProperties } from '@skarab/config';
 import { decodeMetaProperties, META_PROPERTIES } from '@skarab/log';
 import { readTextFile } from '../input-file.ts';
@@ -42,11 +42,30 @@ export async function removeController({ args, stdout, connect }: ToolContext): 
   } catch (error) {
     throw new StateError(`Failed to parse --controller-directory-id: ${(error as Error).message}`);
   }
-  if (!args.has('dry-run'))
-    await removeVoter(await connect(), { nodeId: voterId, directoryId: voterDirectoryId as Uuid });
-  // The double space is also in Kafka's output.
-  const action = args.has('dry-run') ? 'DRY RUN of removing ' : 'Removed ';
+
+  const client = args.has('dry-run') ? undefined : await connect();
+  const withAdvice = (failure: string, cause: KafkaError): StateError =>
+    new StateError(
+      `${failure} ${voterId}: ${cause.message}. To unregister the controller from the cluster, run ` +
+        `\`kafka-cluster.sh unregister-controller --id ${voterId}\`.`,
+    );
+
+  try {
+    if (client) await removeVoter(client, { nodeId: voterId, directoryId: voterDirectoryId as Uuid });
+  } catch (error) {
+    const isNoVoter = error instanceof KafkaError && ['UNSUPPORTED_VERSION', 'VOTER_NOT_FOUND'].includes(error.code);
+    throw isNoVoter && args.has('unregister') ? withAdvice('Failed to remove KRaft voter', error) : error;
+  }
+  const action = client ? 'Removed' : 'DRY RUN of removing';
   stdout.write(`${action} KRaft controller ${voterId} with directory id ${voterDirectoryId}\n`);
+  if (!args.has('unregister')) return;
+
+  try {
+    if (client) await unregisterController(client, voterId);
+  } catch (error) {
+    throw error instanceof KafkaError ? withAdvice('Failed to unregister controller', error) : error;
+  }
+  stdout.write(`${client ? 'Unregistered' : 'DRY RUN of unregistering'} KRaft controller ${voterId}\n`);
 }
 
 type Properties = ReadonlyMap<string, string>;

@@ -45,6 +45,7 @@ export const metadataQuorumTool: KafkaTool = {
           help: 'The ID of its directory, which describe --status shows.',
         },
         'dry-run': dryRun,
+        unregister: { help: 'Also remove its registration. Stop the controller first, or it registers again.' },
       },
     },
   },

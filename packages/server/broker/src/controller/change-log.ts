@@ -142,6 +142,10 @@ const changes: { readonly [M in ControllerMethodName]?: Change<M> } = {
     text: 'controller removed from the quorum',
     subjects: ({ voterId }, response) => (isDone(response) ? [String(voterId)] : []),
   },
+  unregisterController: {
+    text: 'controller unregistered',
+    subjects: ({ controllerId }, response) => (isDone(response) ? [String(controllerId)] : []),
+  },
   unregisterBroker: {
     text: 'broker unregistered',
     subjects: ({ brokerId }, response) => (isDone(response) ? [String(brokerId)] : []),

@@ -33,6 +33,7 @@ const EMPTY_BY_DEFAULT: ReadonlySet<number> = new Set([
   ApiKey.CONTROLLER_REGISTRATION,
   ApiKey.ADD_RAFT_VOTER,
   ApiKey.REMOVE_RAFT_VOTER,
+  ApiKey.UNREGISTER_CONTROLLER,
 ]);
 
 /** Replaces the empty error messages in a response with null, and returns the response. */

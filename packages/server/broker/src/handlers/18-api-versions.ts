@@ -2,8 +2,8 @@
  * ApiVersions (18), versions 0-5: returns the APIs and features that this listener serves.
  *
  * v3 flexible (KIP-482), KIP-511 client name and version, KIP-584 features; v4 features whose versions begin at 0
- * (KIP-896, KAFKA-17011), which older versions omit; v5 KIP-1242 the cluster and the node that the client expects. A request of an unknown version gets a version 0 response that
- * lists the supported versions.
+ * (KIP-896, KAFKA-17011), which older versions omit; v5 KIP-1242 the cluster and the node that the client expects. A
+ * request of an unknown version gets a version 0 response that lists the supported versions.
  *
  * Clients need not be authenticated.
  */

@@ -84,6 +84,7 @@ import { streamsGroupDescribeHandler } from '../handlers/89-streams-group-descri
 import { describeShareGroupOffsetsHandler } from '../handlers/90-describe-share-group-offsets.ts';
 import { alterShareGroupOffsetsHandler } from '../handlers/91-alter-share-group-offsets.ts';
 import { deleteShareGroupOffsetsHandler } from '../handlers/92-delete-share-group-offsets.ts';
+import { unregisterControllerHandler } from '../handlers/94-unregister-controller.ts';
 import { cacheTopicsView } from '../metadata/cache-topics-view.ts';
 import { featureVersions } from '../metadata/feature-versions.ts';
 import type { StreamsTopicCreation } from '../metadata/streams-topic-creation.ts';
@@ -212,6 +213,7 @@ export function brokerHandlers(deps: BrokerHandlerDependencies): AnyApiHandler[]
     }),
     describeProducersHandler(metadata, replicas),
     unregisterBrokerHandler(controller),
+    unregisterControllerHandler(controller),
     describeTransactionsHandler(transactions),
     listTransactionsHandler(transactions),
     consumerGroupHeartbeatHandler(groups, isConsumerProtocolEnabled),

@@ -41,6 +41,7 @@ import { controllerRegistrationHandler } from '../handlers/70-controller-registr
 import { assignReplicasToDirsHandler } from '../handlers/73-assign-replicas-to-dirs.ts';
 import { addRaftVoterHandler } from '../handlers/80-add-raft-voter.ts';
 import { removeRaftVoterHandler } from '../handlers/81-remove-raft-voter.ts';
+import { unregisterControllerHandler } from '../handlers/94-unregister-controller.ts';
 import { fetchMetadataHandler } from '../handlers/quorum/01-fetch.ts';
 import { voteHandler } from '../handlers/quorum/52-vote.ts';
 import { beginQuorumEpochHandler } from '../handlers/quorum/53-begin-quorum-epoch.ts';
@@ -129,6 +130,7 @@ export function controllerHandlers(deps: ControllerHandlerDependencies): AnyApiH
     brokerRegistrationHandler(controller),
     brokerHeartbeatHandler(controller, brokerConnections),
     unregisterBrokerHandler(controller),
+    unregisterControllerHandler(controller),
     allocateProducerIdsHandler(controller),
     controllerRegistrationHandler(controller),
     assignReplicasToDirsHandler(controller),

@@ -82,6 +82,8 @@ async function clusterAndQuorum(r: Recorder): Promise<void> {
     0,
     newUnregisterBrokerRequest({ brokerId: 77 }),
   );
+  await r.call('unregister an unknown controller', ApiKey.UNREGISTER_CONTROLLER, 0, { controllerId: 77 });
+  await r.call('unregister the active controller', ApiKey.UNREGISTER_CONTROLLER, 0, { controllerId: 1 });
 
   const elsewhere = { clusterId: 'elsewhere' };
   await r.call('add a voter of another cluster', ApiKey.ADD_RAFT_VOTER, [0, 1], newAddRaftVoterRequest(elsewhere));

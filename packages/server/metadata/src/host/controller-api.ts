@@ -37,6 +37,7 @@ import {
   removeRaftVoterApi,
   renewDelegationTokenApi,
   unregisterBrokerApi,
+  unregisterControllerApi,
   updateFeaturesApi,
 } from '@skarab/protocol';
 import type {
@@ -78,6 +79,7 @@ export const controllerMethods = {
   createPartitions: { api: createPartitionsApi, route: 'envelope', changesMetadata: true },
   alterConfigs: { api: alterConfigsApi, route: 'envelope', changesMetadata: true },
   incrementalAlterConfigs: { api: incrementalAlterConfigsApi, route: 'envelope', changesMetadata: true },
+  unregisterController: { api: unregisterControllerApi, route: 'envelope', changesMetadata: true },
   unregisterBroker: { api: unregisterBrokerApi, route: 'envelope', changesMetadata: true },
   electLeaders: { api: electLeadersApi, route: 'envelope', changesMetadata: true },
   alterPartitionReassignments: { api: alterPartitionReassignmentsApi, route: 'envelope', changesMetadata: true },

@@ -225,6 +225,9 @@ export class Controller implements ControllerApi {
   registerController: ControllerApi['registerController'] = (_context, request) =>
     this.#write(() => this.#deciders.cluster.registerController(request));
 
+  unregisterController: ControllerApi['unregisterController'] = (_context, request) =>
+    this.#write(() => this.#deciders.cluster.unregisterController(request, this.#options.nodeId));
+
   alterPartition: ControllerApi['alterPartition'] = ({ requestVersion }, request) =>
     // As in Kafka, an empty request succeeds without any checks.
     request.topics.length === 0

@@ -210,6 +210,8 @@ async function quotasChange(cluster: Cluster): Promise<void> {
       }),
     );
 
+  for (const value of [Number.NaN, Number.POSITIVE_INFINITY])
+    await alter([[[['user', 'alice']], [['request_percentage', value]]]]);
   await alter([
     [
       [['user', 'alice']],
@@ -338,6 +340,21 @@ async function aclsChange(cluster: Cluster): Promise<void> {
     creation('x', { principal: '' }),
   ]);
   await create([]);
+  const hosts = [
+    ...['', '10.0.0.0/8', '10.1.2.3/0', '10.0.0.0/33', '10.0.256.0/8', '10.0.0/8', '10.0.0.0/', '/', 'host/8'],
+    ...[
+      '2001:db8::/32',
+      '[::1]/+128',
+      '::/129',
+      '::/-1',
+      '::/x',
+      '::1/8/8',
+      '1::2::3/8',
+      'g::/8',
+      '::ffff:10.0.0.0/104',
+    ],
+  ];
+  await create(hosts.map((host) => creation('ranges', { host })));
 
   const filter = (changes = {}) => ({
     resourceTypeFilter: 2,
@@ -372,11 +389,11 @@ async function featuresAndMembersChange(cluster: Cluster): Promise<void> {
       }),
     );
 
-  await update([['metadata.version', 30, 1]]);
-  await update([['metadata.version', 29, 1]]);
-  await update([['metadata.version', 29, 2]]);
+  await update([['metadata.version', 33, 1]]);
+  await update([['metadata.version', 32, 1]]);
+  await update([['metadata.version', 32, 2]]);
   await update([['metadata.version', 25, 3]]);
-  await update([['metadata.version', 31, 1]]);
+  await update([['metadata.version', 34, 1]]);
   await update([['metadata.version', 6, 3]]);
 
   await update(
@@ -422,6 +439,8 @@ async function featuresAndMembersChange(cluster: Cluster): Promise<void> {
   );
 
   await update([['group.version', 0, 2]]);
+  for (const controllerId of [7, 7, 99, 1])
+    await cluster.call(ApiKey.UNREGISTER_CONTROLLER, 0, () => ({ controllerId }));
   for (const brokerId of [4, 4, 99]) await cluster.call(ApiKey.UNREGISTER_BROKER, 0, () => ({ brokerId }));
   await cluster.beat(4);
   await cluster.register(4, 'INCARNATION000000004AA', { previousBrokerEpoch: cluster.epochs.get(4) });

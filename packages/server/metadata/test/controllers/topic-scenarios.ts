@@ -150,6 +150,7 @@ async function partitionsAreAdded(cluster: Cluster): Promise<void> {
       }),
     );
 
+  await add(['a', 'c'].map((name) => ({ name, count: 6000, assignments: null })));
   await add([{ name: 'a', count: 4, assignments: [[1, 2, 3]] }]);
   await add([
     { name: 'a', count: 4, assignments: null },

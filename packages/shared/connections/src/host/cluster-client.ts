@@ -3,7 +3,8 @@
  *
  * The first metadata comes from a bootstrap server, and later metadata from any broker. Concurrent callers share one
  * metadata request. The client backs off while the metadata responses contain nothing new. The metadata itself is kept
- * in `ClusterMetadata`. Source: org.apache.kafka.clients.NetworkClient, KIP-899 (rebootstrap), KIP-1242 (cluster check).
+ * in `ClusterMetadata`. Source: org.apache.kafka.clients.NetworkClient, KIP-899 (rebootstrap), KIP-1242 (cluster
+ * check).
  */
 import {
   type BackoffSettings,

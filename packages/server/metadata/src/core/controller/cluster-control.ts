@@ -1,7 +1,7 @@
 /**
  * Decides on the registration of brokers and controllers.
  *
- * Source: org.apache.kafka.controller.ClusterControlManager; KIP-631, KIP-858, KIP-919, KIP-966.
+ * Source: org.apache.kafka.controller.ClusterControlManager; KIP-631, KIP-858, KIP-919, KIP-966, KIP-1312.
  */
 import type { Uuid } from '@skarab/base';
 import {
@@ -14,10 +14,15 @@ import {
   newControllerRegistrationResponse,
   newRegisterBrokerRecord,
   newRegisterControllerRecord,
+  newUnregisterControllerRecord,
+  newUnregisterControllerResponse,
+  type UnregisterControllerRequest,
+  type UnregisterControllerResponse,
 } from '@skarab/protocol';
 import { isReservedDirectory, MIGRATING_DIRECTORY, UNASSIGNED_DIRECTORY } from '../directory-id.ts';
 import {
   isControllerRegistrationSupported,
+  isControllerUnregistrationSupported,
   isDirectoryAssignmentSupported,
   METADATA_VERSION_FEATURE,
   registerBrokerRecordVersion,
@@ -112,6 +117,32 @@ export class ClusterControl {
     return decideAtomically(
       [{ type: 'RegisterControllerRecord', version: 0, data }],
       newControllerRegistrationResponse({ errorMessage: '' }),
+    );
+  }
+
+  /** Removes the registration of a controller. A controller that still runs registers again. */
+  unregisterController(
+    { controllerId }: UnregisterControllerRequest,
+    activeId: number,
+  ): Decision<UnregisterControllerResponse> {
+    if (controllerId === activeId)
+      return reject(ErrorCode.INVALID_REQUEST, 'Controller cannot unregister itself while it is active.');
+    if (!isControllerUnregistrationSupported(this.#state.metadataVersion)) {
+      return reject(
+        ErrorCode.UNSUPPORTED_VERSION,
+        'The current MetadataVersion is too old to support controller unregistration.',
+      );
+    }
+    if (!this.#state.image.cluster.controllers.has(controllerId))
+      return reject(
+        ErrorCode.CONTROLLER_ID_NOT_REGISTERED,
+        `Controller ID ${controllerId} is not currently registered.`,
+      );
+
+    const data = newUnregisterControllerRecord({ controllerId });
+    return decideAtomically(
+      [{ type: 'UnregisterControllerRecord', version: 0, data }],
+      newUnregisterControllerResponse(),
     );
   }
 

@@ -9,6 +9,7 @@ import type {
   RegisterBrokerRecord,
   RegisterControllerRecord,
   UnregisterBrokerRecord,
+  UnregisterControllerRecord,
 } from '@skarab/protocol';
 import type { ClusterImage } from '../image/cluster-image.ts';
 import { toNumber } from '../int64.ts';
@@ -47,6 +48,10 @@ export class ClusterDelta {
 
   replayRegisterController(record: RegisterControllerRecord): void {
     this.changedControllers.set(record.controllerId, controllerFromRecord(record));
+  }
+
+  replayUnregisterController(record: UnregisterControllerRecord): void {
+    this.changedControllers.set(record.controllerId, null);
   }
 
   replayBrokerRegistrationChange(record: BrokerRegistrationChangeRecord): void {

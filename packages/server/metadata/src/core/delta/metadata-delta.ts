@@ -144,6 +144,7 @@ const replayers: { readonly [T in MetadataRecordType]: Replayer<T> } = {
   FenceBrokerRecord: (delta, data) => delta.clusterDelta().replayChange(data.id, data.epoch, { fenced: true }),
   UnfenceBrokerRecord: (delta, data) => delta.clusterDelta().replayChange(data.id, data.epoch, { fenced: false }),
   RegisterControllerRecord: (delta, data) => delta.clusterDelta().replayRegisterController(data),
+  UnregisterControllerRecord: (delta, data) => delta.clusterDelta().replayUnregisterController(data),
   ClientQuotaRecord: (delta, data) => delta.clientQuotasDelta().replayClientQuota(data),
   ProducerIdsRecord: (delta, data) => {
     delta.nextProducerId = toNumber(data.nextProducerId);

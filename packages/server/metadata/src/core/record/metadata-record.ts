@@ -34,6 +34,7 @@ export interface MetadataRecordFields {
   RemoveDelegationTokenRecord: protocol.RemoveDelegationTokenRecord;
   RegisterControllerRecord: protocol.RegisterControllerRecord;
   ClearElrRecord: protocol.ClearElrRecord;
+  UnregisterControllerRecord: protocol.UnregisterControllerRecord;
 }
 
 export type MetadataRecordType = keyof MetadataRecordFields;
