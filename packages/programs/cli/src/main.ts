@@ -29,7 +29,7 @@ process.on('uncaughtException', (error) => {
 });
 
 const isConnectScript = (name: string | undefined): boolean =>
-  name === 'connect-distributed' || name === 'connect-standalone' || name === 'connect-mirror-maker';
+  /^connect-(distributed|standalone|mirror-maker|internal-topics)$/.test(name ?? '');
 
 /**
  * Returns the command name if the single executable was started through a link, such as `kafka-topics` for
@@ -46,6 +46,8 @@ async function chooseProgram(name: string | undefined): Promise<Program> {
   }
   if (name === HOST_NODE_COMMAND) return (await import('./host/host-node.ts')).hostNode;
   if (name === 'connect-mirror-maker') return (await import('./replicate/mirror-maker-script.ts')).mirrorMakerScript;
+  if (name === 'connect-internal-topics')
+    return (await import('./service/connect-internal-topics.ts')).connectInternalTopics;
   if (isConnectScript(name)) return (await import('./service/connect-scripts.ts')).connectScript(name!);
   const loadTool = name?.startsWith('kafka-') ? KAFKA_TOOLS[name] : undefined;
   if (loadTool !== undefined) {

@@ -15,4 +15,4 @@ export { knownToClients } from './core/client-properties.ts';
 /** @internal */
 export { OfflineConnectors } from './offline-connectors.ts';
 /** @internal */
-export { scriptCode, serviceCode } from './worker-properties.ts';
+export { createInternalTopics, scriptCode, serviceCode } from './worker-properties.ts';

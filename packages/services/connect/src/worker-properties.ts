@@ -5,7 +5,7 @@
 import { ConfigError } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { kafkaProviders, misspelledName, resolveConfigVariables } from '@skarab/config';
-import { readSettings } from '@skarab/config/settings';
+import { readSettings, resolveSettings } from '@skarab/config/settings';
 import { withoutEffect } from '@skarab/http';
 import { allowedByKafkaOpts, systemProperties } from '@skarab/security';
 import { PropertyCatalogue, type ServiceCode, type ServiceEnvironment } from '@skarab/service';
@@ -14,6 +14,7 @@ import type { WorkerOptions } from './connect-worker.ts';
 import { readConnectorFile } from './connector-file.ts';
 import { isClientProperty, ownClientProperties } from './core/client-properties.ts';
 import { responseHeaders } from './core/response-headers.ts';
+import { createInternalTopic, internalTopic } from './store/internal-topics.ts';
 import { addressSettings, clusterSettings, taskSettings } from './worker-settings.ts';
 
 type Properties = ReadonlyMap<string, string>;
@@ -25,7 +26,8 @@ const PASSED_ON =
  * Client properties that are accepted but have no effect: Java classes, JMX, and socket buffer sizes, which Node.js
  * leaves to the kernel.
  */
-const JVM_ONLY_PROPERTY = /(interceptor\.classes|(send|receive)\.buffer\.bytes|metric\.reporters)$|(^|\.)metrics\./;
+const JVM_ONLY_PROPERTY =
+  /(interceptor\.classes|(send|receive)\.buffer\.bytes|bootstrap\.resolve\.timeout\.ms|metric\.reporters)$|(^|\.)metrics\./;
 const HTTPS = 'listeners.https.';
 const BASIC_AUTH = 'org.apache.kafka.connect.rest.basic.auth.extension.BasicAuthSecurityRestExtension';
 
@@ -59,6 +61,28 @@ export function parseWorkerOptions(
   // Disable tracing: spans for the worker's internal topics would not belong to any request.
   const kafka = Kafka.fromProperties({ 'client.id': 'connect', ...own }, { ...clients, tracing: undefined });
   return { ...readSettings(taskSettings, given), ...readSettings(clusterSettings, given), properties, kafka };
+}
+
+/**
+ * Creates the missing internal topics of a worker's cluster, and yields each topic when it exists. @internal
+ *
+ * @throws ConfigError
+ * @throws AdminError
+ */
+export async function* createInternalTopics(
+  unresolved: Properties,
+  env: ServiceEnvironment['env'],
+): AsyncGenerator<{ name: string; isNew: boolean }> {
+  const {
+    kafka,
+    properties = {},
+    ...options
+  } = parseWorkerOptions(resolveConfigVariables(unresolved, kafkaProviders(env)));
+  await using admin = kafka.admin();
+  for (const kind of ['offset', 'config', 'status'] as const) {
+    const topic = internalTopic(kind, resolveSettings(clusterSettings, options), properties);
+    yield { name: topic.name, isNew: await createInternalTopic(admin, topic) };
+  }
 }
 
 /**

@@ -160,6 +160,12 @@ export const clusterSettings = {
   /** The replication factor of the status topic. The default is 3, or the number of brokers if that is lower. */
   statusReplicas: count('status.storage.replication.factor', undefined),
   /**
+   * Whether the worker creates missing internal topics, including the offsets topics of connectors. If it may not, a
+   * missing topic is an error, so that a mistyped name or a deleted topic cannot start an empty cluster.
+   * `connect-internal-topics.sh` creates the three topics of the cluster.
+   */
+  createsInternalTopics: flag('internal.topics.automatic.creation.enable', true),
+  /**
    * The key that encrypts connector secrets in the config topic, such as the output of `openssl rand -base64 32`. All
    * workers need it, and none may be a JVM worker. Additional keys in the list are used only to decrypt.
    */

@@ -10,7 +10,7 @@ after(() => broker.close());
 const startServer = serversOf(broker);
 
 /**
- * Those of DistributedConfig, StandaloneConfig, WorkerConfig and RestServerConfig in Kafka 4.3.1, and some of each
+ * Those of DistributedConfig, StandaloneConfig, WorkerConfig and RestServerConfig in Kafka, and some of each
  * family of security properties.
  */
 const JVM_ONLY_PROPERTY =
@@ -27,7 +27,8 @@ const JVM_ONLY_PROPERTY =
   topic.creation.enable topic.tracking.enable topic.tracking.allow.reset listeners rest.advertised.host.name rest.advertised.port rest.advertised.listener
   access.control.allow.origin access.control.allow.methods response.http.headers.config rest.extension.classes admin.listeners ssl.client.auth
   ssl.keystore.location listeners.https.ssl.keystore.location admin.listeners.https.ssl.keystore.location sasl.mechanism sasl.jaas.config
-  sasl.kerberos.service.name sasl.login.refresh.buffer.seconds sasl.oauthbearer.token.endpoint.url`.split(/\s+/);
+  sasl.kerberos.service.name sasl.login.refresh.buffer.seconds sasl.oauthbearer.token.endpoint.url
+  metadata.cluster.check.enable internal.topics.automatic.creation.enable`.split(/\s+/);
 
 test("reports only those of the JVM's properties as without effect that the manual lists", () => {
   assert.deepEqual(serviceCode.catalogue.ignoredIn(new Map(JVM_ONLY_PROPERTY.map((name) => [name, '']))), [

@@ -29,6 +29,8 @@ export interface InternalTopic {
   readonly isOrdered?: boolean;
   /** Whether the service reads the records that the topic already has, or only new records. */
   readonly from: 'earliest' | 'latest';
+  /** The name of the setting that forbids creating the topic. Default: a missing topic is created. */
+  readonly creationDisabledBy?: string | undefined;
 }
 
 /** A topic that is ready for a `TopicLog`. */
@@ -41,15 +43,20 @@ export interface PreparedTopic extends Pick<InternalTopic, 'name' | 'from'> {
  * Creates the topic if it is missing.
  *
  * @throws AdminError
- * @throws StateError if an existing topic would lose the service's records or their order.
+ * @throws StateError if an existing topic would lose the service's records or their order, or if a missing one may not be created.
  */
 export async function prepareTopic(
   admin: Admin,
-  { name, partitions, replicationFactor, configs, isOrdered, mayBeUnchecked, from }: InternalTopic,
+  { name, partitions, replicationFactor, configs, isOrdered, mayBeUnchecked, from, creationDisabledBy }: InternalTopic,
   clock: Clock,
 ): Promise<PreparedTopic> {
   const replicas = replicationFactor === undefined ? {} : { replicationFactor };
-  const found = (await admin.ensureTopic({ name, partitions, configs, ...replicas })).partitions;
+  const { partitions: found } = await (creationDisabledBy === undefined
+    ? admin.ensureTopic({ name, partitions, configs, ...replicas })
+    : admin.describeTopics(name).catch((error: KafkaError) => {
+        if (error.code !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
+        throw new StateError(`the topic ${name} is missing: create it, or set ${creationDisabledBy}=true`);
+      }));
   if (isOrdered === true && found.length > 1)
     throw new StateError(`the topic ${name} has ${found.length} partitions, but the service needs a topic with one`);
   if (configs['cleanup.policy'] === 'compact')

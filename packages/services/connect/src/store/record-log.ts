@@ -68,8 +68,7 @@ export class KafkaLog implements RecordLog {
     { kafka, admin, clock, logger }: LogClients,
     apply: ApplyRecord,
   ): Promise<KafkaLog> {
-    const configs = { ...topic.configs, 'cleanup.policy': 'compact' };
-    const prepared = await prepareTopic(admin, { ...topic, configs, mayBeUnchecked: true, from: 'earliest' }, clock);
+    const prepared = await prepareTopic(admin, { ...topic, mayBeUnchecked: true, from: 'earliest' }, clock);
     const log = new TopicLog(prepared, {
       kafka,
       clock,

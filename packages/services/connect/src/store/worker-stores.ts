@@ -1,7 +1,7 @@
 /** Opens a worker's config, status and offset stores, and notifies a listener of new records. */
 
 import type { Kafka } from '@skarab/client';
-import { type Properties, withoutPrefix } from '@skarab/connector';
+import type { Properties } from '@skarab/connector';
 import { clientProperties } from '../core/client-properties.ts';
 import { type ConfigCommand, ConfigState } from '../core/config-state.ts';
 import { explainReplicationFactorError } from '../core/connect-error.ts';
@@ -14,6 +14,7 @@ import type { WorkerSettings } from '../worker-settings.ts';
 import type { ConfigCipher } from './config-cipher.ts';
 import { ConnectorOffsets, type OffsetStore, type OwnOffsetStore } from './connector-offsets.ts';
 import { FileLog } from './file-log.ts';
+import { internalTopic, type TopicKind } from './internal-topics.ts';
 import { type ApplyRecord, KafkaLog, MemoryLog, type RecordLog, type TopicSpec } from './record-log.ts';
 import { StatusStore } from './status-store.ts';
 
@@ -33,11 +34,6 @@ export interface StoreOptions extends WorkerContext {
   /** Called if one of the internal topics can no longer be read. */
   readonly fail: (error: Error) => void;
 }
-
-/**
- * The properties under `config.storage.`, `status.storage.` and `offset.storage.` that are not topic configurations.
- */
-const NON_TOPIC_CONFIG = /^(topic|partitions|replication\.factor|file\.filename)$/;
 
 /** The worker logs a warning if Kafka's first response takes longer than this. */
 const SLOW_START_MS = 3000;
@@ -91,7 +87,7 @@ export class WorkerStores {
       if (job !== undefined) this.listener?.onStatus(job);
     };
 
-    const open = async (kind: 'config' | 'status' | 'offset', apply: ApplyRecord): Promise<RecordLog> => {
+    const open = async (kind: TopicKind, apply: ApplyRecord): Promise<RecordLog> => {
       if (offsetFile !== undefined) return kind === 'offset' ? FileLog.open(offsetFile, table) : new MemoryLog(apply);
       const opened = await KafkaLog.open(this.#topic(kind), { kafka, admin, clock, logger }, apply).catch(
         explainReplicationFactorError(`${kind}.storage.replication.factor`),
@@ -151,16 +147,8 @@ export class WorkerStores {
     await Promise.all(this.#closers.map((close) => close()));
   }
 
-  #topic(kind: 'config' | 'status' | 'offset'): TopicSpec {
-    const { settings, properties } = this.#options;
-    const given = Object.entries(withoutPrefix(properties, `${kind}.storage.`));
-    return {
-      name: settings[`${kind}Topic`],
-      partitions: kind === 'config' ? 1 : settings[`${kind}Partitions`],
-      replicationFactor: settings[`${kind}Replicas`],
-      configs: Object.fromEntries(given.filter(([name]) => !NON_TOPIC_CONFIG.test(name))),
-      isOrdered: kind === 'config',
-    };
+  #topic(kind: TopicKind): TopicSpec {
+    return internalTopic(kind, this.#options.settings, this.#options.properties);
   }
 
   /** Opens a connector's own offsets topic, with the connector's client overrides and credentials. */
