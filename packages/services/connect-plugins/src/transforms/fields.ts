@@ -1,7 +1,7 @@
 /** The transforms ReplaceField, ValueToKey and SetSchemaMetadata. */
 import { ConfigError, DataError, defineTransform, perSchema, type Schema, setting } from '@skarab/connector';
 import { type Entry, hashedFields } from '../core/data/hash-order.ts';
-import { fieldOf } from '../core/data/values.ts';
+import { FieldPath, syntaxSetting } from './field-path.ts';
 import { keyAndValue, namesSetting, PACKAGE } from './key-and-value.ts';
 import { copier, createLayout, nullSetting, rebuilder, requireObject, schemaMetadataOf } from './structs.ts';
 
@@ -48,20 +48,23 @@ export const replaceField = keyAndValue(
 
 export const valueToKey = defineTransform({
   className: `${PACKAGE}.ValueToKey`,
-  settings: { fields: namesSetting('The fields of the value that form the new key.'), ...nullSetting },
+  settings: {
+    fields: namesSetting('The fields of the value that form the new key.'),
+    ...nullSetting,
+    ...syntaxSetting,
+  },
   create(context) {
     const purpose = 'copying fields from value to key';
-    const names = [...new Set(context.settings.fields)];
+    const { fields, 'field.syntax.version': syntax } = context.settings;
+    const names = [...new Set(fields)];
+    const paths = names.map((name) => new FieldPath(name, syntax, 'fields', purpose));
     const copy = copier(context);
-
-    const rebuild = rebuilder(purpose, (schema) => {
-      const columns = names.map((name) => {
-        const field = schema.fields.find((candidate) => candidate.name === name);
-        if (field === undefined) throw new DataError(`Field does not exist: ${name}`);
-        return copy(field);
-      });
-      return createLayout(columns, {});
-    });
+    const rebuild = rebuilder(purpose, (schema) =>
+      createLayout(
+        paths.map((path) => path.columnIn(schema, copy, 'Field does not exist')),
+        {},
+      ),
+    );
 
     return (record) => {
       if (record.valueSchema !== undefined) {
@@ -73,7 +76,7 @@ export const valueToKey = defineTransform({
         ...record,
         keySchema: undefined,
         key: hashedFields(
-          names.map((name) => [name, fieldOf(object, name)]),
+          names.map((name, index) => [name, paths[index]!.valueIn(object)]),
           names.length,
         ),
       };

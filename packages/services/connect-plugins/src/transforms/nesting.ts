@@ -1,16 +1,8 @@
 /** The transforms that change nesting: ExtractField, HoistField and Flatten. */
-import {
-  ConfigError,
-  DataError,
-  type Field,
-  perSchema,
-  type Schema,
-  type StructSchema,
-  schemaOf,
-  setting,
-} from '@skarab/connector';
+import { DataError, perSchema, type Schema, type StructSchema, schemaOf, setting } from '@skarab/connector';
 import { type Fields, fieldOf, isFields, setField } from '../core/data/values.ts';
 import { defaultWarning } from '../default-warning.ts';
+import { FieldPath, syntaxSetting } from './field-path.ts';
 import { keyAndValue } from './key-and-value.ts';
 import {
   type Column,
@@ -20,69 +12,26 @@ import {
   nullSetting,
   rebuilder,
   requireObject,
-  requireStruct,
   schemaMetadataOf,
-  structSchema,
 } from './structs.ts';
-
-/**
- * Matches one segment of a V2 field path: either a name without dots, or a name in backticks. Inside backticks, a
- * backslash escapes a backtick that precedes a dot.
- */
-const SEGMENT = /(?:`(.*?)(?<!\\)`|((?!`)[^.]*))(\.|$)/sy;
-
-function parseFieldPath(path: string): string[] {
-  const segments: string[] = [];
-  SEGMENT.lastIndex = 0;
-  for (let match = SEGMENT.exec(path); match !== null; match = SEGMENT.exec(path)) {
-    segments.push(match[2] ?? match[1]!.replaceAll('\\`.', '`.'));
-    if (match[3] === '') return segments;
-  }
-  throw new ConfigError('field', path, 'Incomplete backtick pair in path');
-}
-
-function resolveFieldPath(schema: Schema, segments: readonly string[]): Field[] {
-  let parent = schema;
-  return segments.map((segment) => {
-    const field = structSchema(parent, 'field extraction').fields.find(({ name }) => name === segment);
-    if (field === undefined) throw new DataError(`Unknown field: ${segments.join('.')}`);
-    parent = field.schema;
-    return field;
-  });
-}
 
 export const extractField = keyAndValue(
   'ExtractField',
   {
     field: setting.string('The field whose value replaces the whole key or value.', { importance: 'MEDIUM' }),
     ...nullSetting,
-    'field.syntax.version': setting.choice(
-      'With V2, dots in `field` lead into nested structs, and backticks enclose a name that contains dots.',
-      ['V1', 'V2'],
-      { default: 'V1', importance: 'HIGH' },
-    ),
+    ...syntaxSetting,
   },
   (context) => {
     const { field, 'field.syntax.version': syntax } = context.settings;
-    const segments = syntax === 'V1' ? [field] : parseFieldPath(field);
+    const path = new FieldPath(field, syntax, 'field', 'field extraction');
     const copy = copier(context);
-    const paths = perSchema((schema: Schema) => resolveFieldPath(schema, segments).map(copy));
+    const columns = perSchema((schema: Schema) => path.columnIn(schema, copy, 'Unknown field'));
 
     return ({ schema, value }, record) => {
-      if (schema === undefined)
-        return {
-          value: segments.reduce(
-            (part: unknown, segment) =>
-              part === null ? null : fieldOf(requireObject(part, 'field extraction'), segment),
-            value,
-          ),
-        };
-      const path = paths(schema);
-      const found = path.reduce(
-        (part: unknown, { read }) => (part === null ? null : read(requireStruct(part, 'field extraction'), record)),
-        value,
-      );
-      return { schema: path.at(-1)!.schema, value: found };
+      if (schema === undefined) return { value: path.valueIn(value) };
+      const column = columns(schema);
+      return { schema: column.schema, value: column.read(value as Fields, record) };
     };
   },
 );

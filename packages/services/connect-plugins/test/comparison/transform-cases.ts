@@ -135,6 +135,9 @@ const STAGES: Stage[] = [
   ...['a.b.c', 'a.`x.y`', '`a.b`', 'a.`q\\`.r`', 'a.b.c.d', 'n.x', 'a.', '`a', 'a.b'].map((field) =>
     stage('ExtractField$Value', { field, 'field.syntax.version': 'v2' }),
   ),
+  ...['a.b.c', 'a.`x.y`,n', '`a.b`', 'n.x', 'a.none', '`a', 'a.b,a.b.c'].map((fields) =>
+    stage('ValueToKey', { fields, 'field.syntax.version': 'v2' }),
+  ),
   ...['old', 'none', ''].map((name) => stage('predicates.HasHeaderKey', { name })),
   ...['pg\\..*', 'public', '', '['].map((pattern) => stage('predicates.TopicNameMatches', { pattern })),
   stage('predicates.RecordIsTombstone'),
