@@ -20,6 +20,8 @@ interface GroupMetricsDependencies {
 }
 
 const PREFIX = 'kafka_coordinator_group_groupmetadatamanager_num';
+/** The prefix of the names that replace those with `PREFIX` (KIP-1301). */
+const NEW_PREFIX = 'kafka_server_group_coordinator_metrics_';
 /** States of classic groups, as ListGroups names them. */
 const CLASSIC_STATES = ['PreparingRebalance', 'CompletingRebalance', 'Stable', 'Dead', 'Empty'];
 
@@ -91,13 +93,25 @@ function addStates(metrics: MetricsRegistry, coordinator: GroupMetricsDependenci
   }
 
   metrics.gauge(
-    `${PREFIX}offsets`,
-    'Committed offsets of the groups that this broker coordinates (NumOffsets).',
+    [`${PREFIX}offsets`, `${NEW_PREFIX}offset_count`],
+    'Committed offsets of the groups that this broker coordinates (NumOffsets, offset-count).',
     () => {
       let offsets = 0;
       for (const _ of coordinator.committedOffsets()) offsets++;
       return offsets;
     },
+  );
+
+  metrics.collected(
+    `${NEW_PREFIX}classic_group_count`,
+    'Classic groups by state (classic-group-count).',
+    'gauge',
+    ['state'],
+    () =>
+      CLASSIC_STATES.map((state) => [
+        { state },
+        count(({ type, stateName }) => type === 'classic' && stateName === state),
+      ]),
   );
 
   metrics.collected(

@@ -74,6 +74,18 @@ function watchGarbageCollections(metrics: MetricsRegistry): () => void {
   return () => observer.disconnect();
 }
 
+const IO_PREFIX = 'kafka_server_kafkaserver_linux_disk_';
+/** The fields of `/proc/self/io` (KIP-551, KIP-1291). */
+const IO_FIELDS = {
+  read_bytes: 'Bytes read from disk',
+  write_bytes: 'Bytes written to disk',
+  rchar: 'Bytes read by system calls, also from the page cache',
+  wchar: 'Bytes written by system calls',
+  syscr: 'System calls that read',
+  syscw: 'System calls that write',
+  cancelled_write_bytes: 'Bytes that were deleted before they reached the disk',
+};
+
 function addProcFiles(metrics: MetricsRegistry): void {
   /** The values read from `/proc`, by metric. Empty on systems without `/proc`. */
   const values = new Map<string, number>();
@@ -86,8 +98,8 @@ function addProcFiles(metrics: MetricsRegistry): void {
   fromProc('process_open_fds', 'Open file descriptors.');
   fromProc('process_max_fds', 'Limit of open file descriptors.');
   fromProc('jvm_threads_current', 'Threads of the process.');
-  fromProc('kafka_server_kafkaserver_linux_disk_read_bytes', 'Bytes read from disk (linux-disk-read-bytes).');
-  fromProc('kafka_server_kafkaserver_linux_disk_write_bytes', 'Bytes written to disk (linux-disk-write-bytes).');
+  for (const [field, help] of Object.entries(IO_FIELDS))
+    fromProc(`${IO_PREFIX}${field}`, `${help} (linux-disk-${field.replaceAll('_', '-')}).`);
 
   metrics.beforeScrape(async () => {
     try {
@@ -100,8 +112,8 @@ function addProcFiles(metrics: MetricsRegistry): void {
       values.set('process_open_fds', fds.length);
       values.set('jvm_threads_current', threads.length);
       values.set('process_max_fds', numberIn(limits, /^Max open files\s+(\d+)/m));
-      values.set('kafka_server_kafkaserver_linux_disk_read_bytes', numberIn(io, /^read_bytes: (\d+)/m));
-      values.set('kafka_server_kafkaserver_linux_disk_write_bytes', numberIn(io, /^write_bytes: (\d+)/m));
+      for (const field of Object.keys(IO_FIELDS))
+        values.set(`${IO_PREFIX}${field}`, numberIn(io, new RegExp(`^${field}: (\\d+)`, 'm')));
     } catch {
       // Not Linux, or /proc is not mounted.
     }
