@@ -5,6 +5,7 @@
 import { KafkaError, StateError } from '@skarab/base';
 import { groupRecordCodecs, Reader, transactionRecordCodecs } from '@skarab/protocol';
 import { recordJson } from '@skarab/protocol/record-json';
+import { coordinatorValueJson } from '../coordinator-value-json.ts';
 import type { MessageFormatter } from './message-formatter.ts';
 
 const ANY = /^/;
@@ -45,5 +46,5 @@ function valueJson({ name, decode }: ValueCodec, bytes: Buffer | null): string {
   if (bytes === null) return 'null';
   const reader = new Reader(bytes);
   const version = reader.int16();
-  return `{"version":${version},"data":${recordJson(name, decode(reader, version), version)}}`;
+  return `{"version":${version},"data":${coordinatorValueJson(name, decode(reader, version), version)}}`;
 }

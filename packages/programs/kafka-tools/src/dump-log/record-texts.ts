@@ -13,6 +13,7 @@ import {
 } from '@skarab/protocol';
 import { recordJson } from '@skarab/protocol/record-json';
 import type { DecodedRecord } from '@skarab/records';
+import { coordinatorValueJson } from '../coordinator-value-json.ts';
 import { remoteLogMetadataText } from '../remote-log-metadata-text.ts';
 import type { DumpLogContext } from './dump-log-options.ts';
 
@@ -91,17 +92,10 @@ function coordinatorValue({ value: codec }: CoordinatorRecordCodec, bytes: Uint8
   const reader = new Reader(bytes);
   const version = reader.int16();
   const value = codec.decode(reader, version) as { protocolType?: string };
-  const json = recordJson(codec.name, value, version);
-  const readable = value.protocolType === 'consumer' ? withConsumerProtocol(json) : withTransactionState(json);
+  const json = coordinatorValueJson(codec.name, value, version);
+  const readable = value.protocolType === 'consumer' ? withConsumerProtocol(json) : json;
   return `{"version":"${version}","data":${readable}}`;
 }
-
-/** The names of the transaction states, by ID. */
-const TRANSACTION_STATES =
-  'Empty Ongoing PrepareCommit PrepareAbort CompleteCommit CompleteAbort Dead PrepareEpochFence'.split(' ');
-
-const withTransactionState = (json: string): string =>
-  json.replace(/"transactionStatus":(-?\d+)/, (_, id) => `"transactionStatus":"${TRANSACTION_STATES[id] ?? id}"`);
 
 const CONSUMER_PROTOCOL = {
   subscription: ['ConsumerProtocolSubscription', decodeConsumerProtocolSubscription],

@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
-import { foregroundClock, StateError, sleep } from '@skarab/base';
+import { foregroundClock, type Random, StateError, seededRandom, sleep } from '@skarab/base';
 import { Kafka, type OpenTransaction } from '@skarab/client';
 import { errorText, type Output } from '@skarab/command-line';
 import { mergedProperties } from '../client-options.ts';
@@ -28,7 +28,9 @@ export async function measureProducer(context: ProducerPerfTestContext): Promise
   const rate = Number(args.value('throughput'));
   const intervalMs = Number(args.value('reporting-interval') ?? 5000);
   const transactionMs = Number(args.value('transaction-duration-ms') ?? TRANSACTION_MS);
-  const payload = payloads(args, text);
+  const random = seededRandom(Number(BigInt.asIntN(32, BigInt(args.value('random-seed') ?? 0))));
+  const payload = payloads(args, text, random);
+  const key = keys(args, random);
   const properties = producerProperties(args);
   const producer = Kafka.fromProperties(properties).producer();
   const stop = new StopRequest(endRequested);
@@ -51,7 +53,7 @@ export async function measureProducer(context: ProducerPerfTestContext): Promise
 
     if (warmup > 0 && i === warmup) steady = new LatencyReport(count - warmup, sentMs);
     const reports = steady === undefined ? [total] : [total, steady];
-    producer.send({ topic, value }).then(
+    producer.send({ topic, key: key(i), value }).then(
       () => {
         const nowMs = Date.now();
         for (const report of reports) report.add(nowMs - sentMs, value.length);
@@ -96,23 +98,30 @@ function producerProperties(args: ProducerPerfTestContext['args']): Map<string, 
   return properties;
 }
 
+/** Returns the function that makes the key of each record. */
+function keys(args: ProducerPerfTestContext['args'], random: Random): (index: number) => string | null {
+  if (!args.has('record-key-range')) return () => null;
+  const range = Number(args.value('record-key-range'));
+  return args.value('key-distribution') === 'random'
+    ? () => String(random.int(range))
+    : (index) => String(index % range);
+}
+
 /**
  * Returns the function that makes the payload of each record.
  *
  * @throws StateError if the file is missing or empty.
  */
-function payloads(args: ProducerPerfTestContext['args'], text: Output): (index: number) => Uint8Array {
+function payloads(args: ProducerPerfTestContext['args'], text: Output, random: Random): (index: number) => Uint8Array {
   if (args.has('payload-monotonic')) return (index) => Buffer.from(String(index));
   const file = args.value('payload-file');
   if (file === undefined) {
     const size = Number(args.value('record-size'));
     // Payloads are overlapping slices of one buffer, because generating random letters for each payload would take
     // longer than producing it.
-    const letters = Buffer.alloc(size + DISTINCT_PAYLOADS).map(
-      () => FIRST_LETTER + Math.floor(Math.random() * LETTERS),
-    );
+    const letters = Buffer.alloc(size + DISTINCT_PAYLOADS).map(() => FIRST_LETTER + random.int(LETTERS));
     return () => {
-      const start = Math.floor(Math.random() * DISTINCT_PAYLOADS);
+      const start = random.int(DISTINCT_PAYLOADS);
       return letters.subarray(start, start + size);
     };
   }
@@ -125,5 +134,5 @@ function payloads(args: ProducerPerfTestContext['args'], text: Output): (index: 
 
   text.write(`Number of records read: ${parts.length}\n`);
   const values = parts.map((part) => Buffer.from(part));
-  return () => values[Math.floor(Math.random() * values.length)]!;
+  return () => values[random.int(values.length)]!;
 }

@@ -23,6 +23,10 @@ export const producerPerfTestTool: KafkaTool<keyof typeof options> = {
     if (rate.trim() === '' || Number.isNaN(Number(rate)))
       throw new UsageError(`argument --throughput: could not convert '${rate}' to Double`);
 
+    const keys = args.value('key-distribution') ?? 'none';
+    if (!['none', 'range', 'random'].includes(keys))
+      throw new UsageError(`argument --key-distribution: invalid choice: '${keys}' (choose from {none,range,random})`);
+
     const count = Number(args.value('num-records'));
     if (count <= 0) throw new UsageError('--num-records should be greater than zero.');
     if (Number(args.value('warmup-records') ?? 0) >= count)
@@ -53,6 +57,12 @@ export const producerPerfTestTool: KafkaTool<keyof typeof options> = {
 
     requirePositive('transaction-duration-ms');
     requirePositive('reporting-interval');
+    requirePositive('record-key-range');
+    if (keys !== 'none' && !args.has('record-key-range'))
+      throw new UsageError("--record-key-range is required when --key-distribution is 'range' or 'random'.");
+    if (keys === 'none' && args.has('record-key-range'))
+      throw new UsageError("--key-distribution must be 'range' or 'random' when --record-key-range is specified.");
+
     for (const [current, old] of renamed) if (args.has(old)) stdout.write(deprecationText(old, current));
 
     function requirePositive(name: keyof typeof options): void {

@@ -58,7 +58,7 @@ export async function consumeVerifiably(context: VerifiableConsumerContext): Pro
     // Kafka's tool logs the error and exits with 0.
     stderr.write(`${errorText(error)}\n`);
   } finally {
-    await consumer.close();
+    await consumer.close({ timeoutMs: Number(args.value('close-timeout') ?? 30_000) });
     print('shutdown_complete');
   }
 

@@ -14,6 +14,7 @@ export const options = {
   },
   'assignment-strategy': { value: 'CLASS', help: 'The assignor for the protocol classic. Default: RangeAssignor.' },
   'session-timeout': { value: 'MS', bits: 32, help: 'Session timeout for the protocol classic.' },
+  'close-timeout': { value: 'MS', bits: 32, help: 'How long closing the consumer may take. Default: 30000.' },
   'enable-autocommit': { help: 'Commit offsets regularly instead of after each batch.' },
   'reset-policy': {
     value: 'POLICY',
