@@ -3,12 +3,13 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { KAFKA_VERSION } from '@skarab/base';
 import { requireKafkaJvm } from './jvm.ts';
 
 test('runs a tool and returns its exit code, stdout and stderr', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
-  assert.deepEqual(await jvm.run('topics', ['--version']), { code: 0, stdout: '4.3.1\n', stderr: '' });
+  assert.deepEqual(await jvm.run('topics', ['--version']), { code: 0, stdout: `${KAFKA_VERSION}\n`, stderr: '' });
   const wrong = await jvm.run('kafka-storage.sh', ['nonsense']);
   assert.equal(wrong.code, 1);
   assert.equal(wrong.stdout, '');
@@ -59,5 +60,5 @@ test('the tool server returns the exit codes of tools that call System.exit', as
   const alone = await jvm.run('topics', ['--bogus']);
   const essence = ({ code, stdout, stderr }: typeof wrong) => ({ code, stdout, said: stderr.split('\n')[0] });
   assert.deepEqual(essence(wrong), essence(alone));
-  assert.deepEqual(await tools.tool('configs', ['--version']), { code: 0, stdout: '4.3.1\n', stderr: '' });
+  assert.deepEqual(await tools.tool('configs', ['--version']), { code: 0, stdout: `${KAFKA_VERSION}\n`, stderr: '' });
 });

@@ -135,7 +135,7 @@ function configOf(command: readonly string[]): object {
     StopSignal: 'SIGTERM',
     Labels: {
       'org.opencontainers.image.title': 'Skarab',
-      'org.opencontainers.image.description': 'Apache Kafka 4.3 without a JVM',
+      'org.opencontainers.image.description': 'Apache Kafka without a JVM',
       'org.opencontainers.image.version': manifestOf(PROGRAM).version,
       'org.opencontainers.image.licenses': 'Apache-2.0',
     },

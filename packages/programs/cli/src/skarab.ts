@@ -52,7 +52,7 @@ export function skarab(commands: readonly Command[], version: string): Program {
 function overview(commands: readonly Command[]): string {
   const rows = commands.map((command): [string, string] => [shortName(command), command.summary]);
   return [
-    'skarab — Apache Kafka 4.3 without a JVM',
+    'skarab — Apache Kafka without a JVM',
     '',
     'Usage: skarab COMMAND [options]',
     '',

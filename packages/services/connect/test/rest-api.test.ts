@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { KAFKA_VERSION } from '@skarab/base';
 import { ConnectServer, parseWorkerOptions } from '@skarab/connect';
 import { startBroker } from '@skarab/testing';
 import { ConnectClient } from '../../../../tests/harness/connect/connect-client.ts';
@@ -23,7 +24,7 @@ test('responds to every call of the REST API as the JVM does', { timeout: 300_00
   const responses = JSON.stringify(await runScript(new ConnectClient(server.url), broker));
   // Our plugins have the version of their package.
   assert.deepEqual(
-    JSON.parse(responses.replace(`"default_value":"${manifest.version}"`, '"default_value":"4.3.1"')),
+    JSON.parse(responses.replace(`"default_value":"${manifest.version}"`, `"default_value":"${KAFKA_VERSION}"`)),
     expected,
   );
 });

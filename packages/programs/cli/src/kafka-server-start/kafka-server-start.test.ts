@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { KAFKA_VERSION } from '@skarab/base';
 import { runProgram } from '@skarab/command-line/testing';
 import { FakeServer } from '../../test/fake-node.ts';
 import { kafkaServerStart } from './kafka-server-start.ts';
@@ -53,6 +54,6 @@ test('starts a node from server.properties with overrides and reports errors as 
     await fatal(file),
     'org.apache.kafka.common.config.ConfigException: Missing required configuration "process.roles" which has no default value.',
   );
-  assert.deepEqual(await run('--version'), { code: 0, stdout: '4.3.1\n', stderr: '' });
+  assert.deepEqual(await run('--version'), { code: 0, stdout: `${KAFKA_VERSION}\n`, stderr: '' });
   assert.equal((await run()).code, 1);
 });

@@ -3,7 +3,7 @@
  * transactional one.
  *
  * v2 flexible; v3 KIP-360 current ID and epoch; v4 PRODUCER_FENCED; v6 (unstable) KIP-939 two-phase commit, if
- * transaction.two.phase.commit.enable is set. As in Kafka 4.3, keeping a prepared transaction fails with
+ * transaction.two.phase.commit.enable is set. As in Kafka, keeping a prepared transaction fails with
  * UNSUPPORTED_VERSION.
  *
  * Two-phase commit also needs TWO_PHASE_COMMIT on the transactional ID.

@@ -90,7 +90,7 @@ function validateInit(config: TransactionCoordinatorConfig, call: InitProducerId
   if (call.transactionalId === '') return ErrorCode.INVALID_REQUEST;
   if (call.enableTwoPhaseCommit && !config.isTwoPhaseCommitEnabled)
     return ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
-  // Kafka 4.3 does not support keeping prepared transactions yet.
+  // Kafka does not support keeping prepared transactions yet.
   if (call.keepPreparedTransaction) return ErrorCode.UNSUPPORTED_VERSION;
   const isTimeoutValid = call.enableTwoPhaseCommit || (call.timeoutMs > 0 && call.timeoutMs <= config.maxTimeoutMs);
   return isTimeoutValid ? ErrorCode.NONE : ErrorCode.INVALID_TRANSACTION_TIMEOUT;

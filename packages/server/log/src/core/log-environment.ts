@@ -18,7 +18,7 @@ export interface LogSettings {
   readonly transactionPartitionVerificationEnable: boolean;
 }
 
-/** Kafka 4.3.1's defaults. */
+/** Kafka's defaults. */
 export const defaultLogSettings: LogSettings = {
   producerIdExpirationMs: 24 * 60 * 60 * 1000,
   transactionMaxTimeoutMs: 15 * 60 * 1000,

@@ -35,7 +35,7 @@ export interface MaintenanceIntervals {
   readonly initialDelayMs: number;
 }
 
-/** Kafka 4.3.1's defaults, except for `flushCheckMs`. */
+/** Kafka's defaults, except for `flushCheckMs`. */
 export const defaultMaintenanceIntervals: MaintenanceIntervals = {
   retentionCheckMs: 5 * 60_000,
   flushCheckMs: 1000,

@@ -1,5 +1,5 @@
 /**
- * Maps each topic configuration of Kafka 4.3.1 to the component that implements it.
+ * Maps each topic configuration of Kafka to the component that implements it.
  *
  * The compiler ensures that the table is complete, so that no configuration is accepted and ignored.
  */

@@ -2,7 +2,7 @@
  * Properties of assignors in random groups: every partition goes to exactly one subscriber, and the uniform assignor is
  * balanced and sticky.
  *
- * test/oracle.jvm.test.ts compares the assignments with those of Kafka 4.3.1.
+ * test/oracle.jvm.test.ts compares the assignments with those of Kafka.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -28,7 +28,7 @@ export interface CleanerSettings {
   readonly backoffMs: number;
 }
 
-/** Kafka 4.3.1's defaults. */
+/** Kafka's defaults. */
 export const defaultCleanerSettings: CleanerSettings = {
   enable: true,
   threads: 1,
