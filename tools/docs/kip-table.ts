@@ -114,8 +114,11 @@ export const kipTable: readonly KipRow[] = [
   [1075, 'Delayed remote ListOffsets', 'served', ''],
   [1152, 'ListTransactions by pattern', 'served', ''],
   [1166, 'High watermark in replica fetches', 'partly', 'for the metadata log'],
+  [1170, 'Bootstrap records in the first snapshot', 'served', ''],
   [1186, 'Controllers join the quorum automatically', 'served', ''],
   [1228, 'Transaction version in WriteTxnMarkers', 'served', ''],
   [1251, 'Epochs of assigned partitions', 'served', ''],
   [1263, 'Intervals between assignments', 'served', ''],
+  [1276, 'CIDR ranges in ACLs', 'served', ''],
+  [1312, 'Unregistering controllers', 'served', ''],
 ];
