@@ -172,6 +172,8 @@ async function notesOf(t: TestContext, distribution: Distribution): Promise<read
 
 test('timeouts, expiry and two-phase commit are as in JVM Kafka', async (t) => {
   const expected = await recordedFromJvm(t, [script, properties], (jvm) => notesOf(t, jvm));
-  assert.deepEqual(await notesOf(t, skarab), expected);
+  // Kafka 4.3.2 has fixed this error code, but 4.4.0 has not (KAFKA-20785).
+  const fixed = expected.map((note) => note.replace('end late: INVALID_TXN_STATE', 'end late: PRODUCER_FENCED'));
+  assert.deepEqual(await notesOf(t, skarab), fixed);
   t.diagnostic(expected.join('\n'));
 });

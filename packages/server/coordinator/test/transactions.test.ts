@@ -349,6 +349,17 @@ test('aborts timed-out transactions, except for two-phase commit', () => {
   assert.equal(state(), 'Ongoing 100/2 [0]');
 });
 
+test('returns PRODUCER_FENCED for a commit that arrives after the timeout, and accepts the abort (KAFKA-20785)', () => {
+  const { host, init, add, end, state } = fixture();
+  init(null, { timeoutMs: 15_000 });
+  add('100/0');
+  host.advance(20_000);
+  assert.equal(end('100/0', true), 'PRODUCER_FENCED -1/-1');
+  assert.equal(end('100/1', true), 'INVALID_TXN_STATE -1/-1');
+  assert.equal(end('100/0', false), 'NONE 100/1');
+  assert.equal(state(), 'CompleteAbort 100/1 []');
+});
+
 test('retries a failed abort of a timed-out transaction in the next round', () => {
   const { host, init, add, state } = fixture();
   init(null, { timeoutMs: 5_000 });

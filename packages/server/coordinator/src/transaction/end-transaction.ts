@@ -7,7 +7,7 @@
  *                    abort                    commit
  *                    repeated     next        repeated     next
  *   Empty            FENCED       abort       FENCED       INVALID_TXN_STATE
- *   CompleteAbort    NONE         abort       INVALID_…    INVALID_…
+ *   CompleteAbort    NONE         abort       FENCED       INVALID_…
  *   CompleteCommit   INVALID_…    abort       NONE         INVALID_…
  * ```
  * Without epoch bump, the request must have the current epoch, and a repeated request gets NONE if the outcome is the
@@ -84,6 +84,10 @@ function endWithEpochBump(deps: TransactionDependencies, call: EndTransactionCal
       producerEpoch: metadata.producerEpoch,
     });
   }
+
+  // The coordinator has aborted the transaction, usually after its timeout, while the commit was in flight. Clients
+  // take INVALID_TXN_STATE for a bug, but recover from being fenced with a new producer (KAFKA-20785).
+  if (isCommit && isRepeated && metadata.state === 'CompleteAbort') return rejected(ErrorCode.PRODUCER_FENCED);
 
   // Accept an abort even without an open transaction. A client that does not know whether its transaction has begun
   // aborts it to be safe.
