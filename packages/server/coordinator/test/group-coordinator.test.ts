@@ -142,10 +142,10 @@ test('accepts offset commits only in the current generation', () => {
   host.ask('syncGroup', newSyncGroupRequest({ groupId, memberId, generationId }), { apiVersion: 3 });
 
   const commit = (generation: number, committedOffset: bigint): string[] => {
-    const fields = { groupId, memberId, generationId: generation };
+    const fields = { groupId, memberId, generationIdOrMemberEpoch: generation };
     const partitions = [newOffsetCommitRequestPartition({ committedOffset })];
     const topics = [newOffsetCommitRequestTopic({ name: 't', partitions })];
-    const plain = newOffsetCommitRequest({ ...fields, generationIdOrMemberEpoch: generation, topics });
+    const plain = newOffsetCommitRequest({ ...fields, topics });
     const transactional = newTxnOffsetCommitRequest({ ...fields, topics });
     return [
       host.ask('offsetCommit', plain),

@@ -93,9 +93,13 @@ class Arguments {
 }
 
 export class GroupScript {
-  #host = new GroupHost();
+  #host: GroupHost;
   /** All hosts so far: one per `start` command. */
   readonly hosts: GroupHost[] = [];
+
+  constructor(host = new GroupHost()) {
+    this.#host = host;
+  }
 
   /** Executes one command and returns its output lines. */
   run(line: string): string[] {

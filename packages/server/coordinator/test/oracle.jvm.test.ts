@@ -62,7 +62,9 @@ test('random consumers of both protocols match the JVM', async (t) => {
   for (const seed of runs) {
     const hasMigrations = seed % 2 === 0;
     const assignors = seed % 3 === 0 ? ['range', 'uniform'] : ['uniform', 'range'];
-    const world = new ConsumerWorld(seed, { random: countingRandom(), hasMigrations, assignors });
+    // With a tie between two assignors, the JVM would bump the group epoch on every heartbeat.
+    const preferred = assignors.slice(1);
+    const world = new ConsumerWorld(seed, { random: countingRandom(), hasMigrations, assignors, preferred });
     for (let step = 0; step < 200; step++) world.step();
     world.host.shutdown();
     assignedCount += world.assignedCount;

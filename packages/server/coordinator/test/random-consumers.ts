@@ -49,6 +49,8 @@ export interface ConsumerWorldOptions {
   readonly random: Random;
   readonly hasMigrations: boolean;
   readonly assignors?: readonly string[];
+  /** The assignors that members may ask for. Default: all. */
+  readonly preferred?: readonly string[];
 }
 
 export class ConsumerWorld {
@@ -59,8 +61,11 @@ export class ConsumerWorld {
   assignedCount = 0;
   readonly #hasMigrations: boolean;
   readonly #clients: Client[] = [];
+  readonly #preferred: readonly string[];
 
-  constructor(seed: number, { random, hasMigrations, assignors = ['uniform', 'range'] }: ConsumerWorldOptions) {
+  constructor(seed: number, options: ConsumerWorldOptions) {
+    const { random, hasMigrations, assignors = ['uniform', 'range'], preferred = assignors } = options;
+    this.#preferred = preferred;
     this.random = seededRandom(seed);
     this.#hasMigrations = hasMigrations;
 
@@ -151,7 +156,7 @@ export class ConsumerWorld {
       rebalanceTimeoutMs: isChanging ? 5000 + this.random.int(3) * 5000 : -1,
       subscribedTopicNames: isChanging ? [...client.topics] : null,
       subscribedTopicRegex: usesRegex ? this.#pick(regexes) : null,
-      serverAssignor: this.random.int(6) === 0 ? this.#pick([...this.host.config.consumerAssignors]) : null,
+      serverAssignor: this.random.int(6) === 0 ? this.#pick([...this.#preferred]) : null,
       topicPartitions: isJoining ? [] : isFull ? owned : null,
     });
 

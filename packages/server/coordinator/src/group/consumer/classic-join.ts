@@ -50,7 +50,7 @@ export function joinConsumerGroup(
 
   const isNew = request.memberId === '';
   const memberId = isNew ? randomUuid((length) => deps.random.bytes(length)) : request.memberId;
-  const full = checkGroupSize(deps, group, memberId);
+  const full = checkGroupSize(deps, group, memberId, request.groupInstanceId);
   if (full !== null) return full;
 
   const names = request.protocols.map(({ name }) => name);
@@ -79,7 +79,7 @@ function joinWithId(
   const existing = group.staticMember(instanceId);
   const replaced = existing !== undefined && canDowngradeReplacing(deps, group, existing) ? existing : null;
   const subscription = readSubscription(request.protocols[0]!.metadata);
-  if (subscription === null) return rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
+  if (subscription === null) return rejected(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
 
   const after = memberAfter(before, joining, subscription);
   if (!isSameMember(after, before)) records.push(memberRecord(group.groupId, after));

@@ -5,7 +5,12 @@
  * Source: GroupMetadataManager.consumerGroupFenceMembers, consumerGroupFenceMemberOperation.
  */
 import { type Decision, decided, nothing } from '../../runtime/decision.ts';
-import { groupEpochRecord, memberTombstones, regexTombstone } from '../records/consumer-group-records.ts';
+import {
+  groupEpochRecord,
+  memberTombstones,
+  regexTombstone,
+  targetEpochRecord,
+} from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 import { type ConsumerMember, subscribedRegexOf } from './consumer-member.ts';
@@ -35,6 +40,8 @@ export function fenceMembers<R>(
   const metadataHash = deps.topics.hashOf(subscriptionsWithout(group, members, regexes).topics());
   const groupEpoch = group.groupEpoch + 1;
   records.push(groupEpochRecord(groupId, groupEpoch, metadataHash));
+  // An empty group needs no assignor. Without a timestamp, the next member does not wait for the assignment interval.
+  if (members.length === group.members.size) records.push(targetEpochRecord(groupId, groupEpoch, 0));
   deps.logger.info({ groupId, groupEpoch }, 'bumped group epoch after members were removed');
   for (const { memberId } of members) endTimers(deps, groupId, memberId);
   return decided(records, response);

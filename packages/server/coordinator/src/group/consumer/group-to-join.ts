@@ -46,12 +46,14 @@ export function existingConsumerGroup(
   return group instanceof ConsumerGroup ? group : wrongGroup(group, groupId, 'consumer');
 }
 
-/** Rejects a new member if the group is full. */
+/** Rejects a new member if the group is full. A static member that takes the place of another is not new. */
 export function checkGroupSize(
   { config }: Pick<ShardDependencies, 'config'>,
   group: ConsumerGroup,
   memberId: string,
+  instanceId: string | null,
 ): Rejection | null {
+  if (group.staticMember(instanceId) !== undefined) return null;
   const { consumerMaxSize } = config;
   if (group.members.size < consumerMaxSize || (memberId !== '' && group.members.has(memberId))) return null;
   return fullGroup('consumer', consumerMaxSize);

@@ -26,6 +26,7 @@ import { type ConsumerMember, isSameMember, isSameSet } from './consumer-member.
 import type { FencingDependencies } from './fence-members.ts';
 import { checkGroupSize, consumerGroupToJoin } from './group-to-join.ts';
 import { leaveConsumerGroup } from './leave.ts';
+import { changesAssignor } from './preferred-assignor.ts';
 import { maybeReconcile } from './reconcile.ts';
 import { maybeUpdateRegexes } from './regular-expressions.ts';
 import { renewConsumerSession } from './sessions.ts';
@@ -63,7 +64,7 @@ function stayInGroup(
   const isJoining = memberEpoch === 0;
   const group = consumerGroupToJoin(deps, groupId, isJoining, records, nowMs);
   if ('kind' in group) return group;
-  const full = checkGroupSize(deps, group, request.memberId);
+  const full = checkGroupSize(deps, group, request.memberId, instanceId);
   if (full !== null) return full;
   const memberId = request.memberId === '' ? randomUuid((length) => deps.random.bytes(length)) : request.memberId;
   const before = subscribeMember(group, { memberId, instanceId, isJoining, claim: { memberEpoch, owned } }, records);
@@ -76,7 +77,7 @@ function stayInGroup(
   const regexChange = maybeUpdateRegexes(deps, group, before, after, mayDescribe, records, nowMs);
   if (typeof regexChange !== 'string') return regexChange;
   // A regular expression that is not resolved yet bumps the group epoch later, once it is resolved.
-  const isBumped = haveNamesChanged || regexChange === 'resolved';
+  const isBumped = haveNamesChanged || regexChange === 'resolved' || changesAssignor(deps, group, before, after);
   const update = maybeUpdateSubscriptionMetadata(deps, group, isBumped, before, after, records);
 
   const target = maybeUpdateTargetAssignment(deps, { group, ...update, before, after }, records, nowMs);

@@ -4,6 +4,7 @@
  * Source: ConsumerGroup.preferredServerAssignor, computePreferredServerAssignor.
  */
 import { JavaHashMap, javaHashCode, tableSizeFor } from '@skarab/base/java';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import type { ConsumerMember } from './consumer-member.ts';
 import { decrement, increment } from './subscription-counts.ts';
@@ -45,4 +46,19 @@ export function preferredAssignor(group: ConsumerGroup, before: ConsumerMember, 
   if (before.serverAssignorName !== null) decrement(computed, before.serverAssignorName);
   if (after.serverAssignorName !== null) increment(computed, after.serverAssignorName);
   return mostPreferred(counts.keys().map((name) => [name, counts.get(name)!]));
+}
+
+/** Whether the group needs another assignor once `before` is replaced by `after`, and so a new target assignment. */
+export function changesAssignor(
+  { assignors }: Pick<ShardDependencies, 'assignors'>,
+  group: ConsumerGroup,
+  before: ConsumerMember,
+  after: ConsumerMember,
+): boolean {
+  if (before.serverAssignorName === after.serverAssignorName) return false;
+  const [defaultName] = assignors.keys();
+  // Both sides must break a tie in the same way. JVM Kafka's don't, and so it rebalances on every heartbeat of a group
+  // in which two assignors have equally many members.
+  const current = preferredAssignor(group, before, before);
+  return (current ?? defaultName) !== (preferredAssignor(group, before, after) ?? defaultName);
 }

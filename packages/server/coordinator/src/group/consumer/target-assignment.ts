@@ -6,7 +6,7 @@
  * org.apache.kafka.coordinator.group.modern.TargetAssignmentBuilder.
  */
 import { getOrInsert } from '@skarab/base';
-import { grownCapacity, hashOrder, inHashOrder, javaHashCode } from '@skarab/base/java';
+import { grownCapacity, hashOrder, javaHashCode } from '@skarab/base/java';
 import { ErrorCode } from '@skarab/protocol';
 import { type Rejection, rejected } from '../../runtime/decision.ts';
 import type { GroupSpec, MemberSpec } from '../assignor/assignor.ts';
@@ -61,7 +61,7 @@ export function maybeUpdateTargetAssignment(
   const { groupId } = group;
   deps.logger.info({ groupId, groupEpoch, assignor: assignor.name }, 'computed a new target assignment');
   for (const { memberId } of spec.members) {
-    const old = group.targets.get(memberId);
+    const old = group.targets.get(memberId === after.memberId ? formerIdOf(group, after) : memberId);
     const target = assigned.get(memberId) ?? NO_PARTITIONS;
     if (old === undefined || !isSameAssignment(old, target)) records.push(targetRecord(groupId, memberId, target));
   }
@@ -86,14 +86,11 @@ function groupSpecOf({ topics }: TargetDependencies, { group, subscriptionType, 
   const specs = new Map<string, MemberSpec>();
   for (const member of group.orderedMembers())
     specs.set(member.memberId, specOf(member, group.targets.get(member.memberId) ?? NO_PARTITIONS));
-  let maxSize = specs.size;
-  for (const memberId of changedMemberIds(group, after)) {
-    if (memberId === after.memberId) specs.set(memberId, specOf(after, targetBefore(group, after)));
-    else specs.delete(memberId);
-    maxSize = Math.max(maxSize, specs.size);
-  }
+  const replacedId = formerIdOf(group, after);
+  if (replacedId !== after.memberId) specs.delete(replacedId);
+  specs.set(after.memberId, specOf(after, group.targets.get(replacedId) ?? NO_PARTITIONS));
 
-  const order = hashOrder([...specs.keys()], javaHashCode, grownCapacity(maxSize));
+  const order = hashOrder([...specs.keys()], javaHashCode, grownCapacity(specs.size));
   return {
     members: order.map((memberId) => specs.get(memberId)!),
     subscriptionType,
@@ -102,15 +99,9 @@ function groupSpecOf({ topics }: TargetDependencies, { group, subscriptionType, 
   };
 }
 
-/** Returns the ID of the changed member, and the ID of the static member that it replaces, if there is one. */
-function changedMemberIds(group: ConsumerGroup, { memberId, instanceId }: ConsumerMember): string[] {
-  const previous = instanceId === null ? undefined : group.staticMembers.get(instanceId);
-  return previous === undefined || previous === memberId ? [memberId] : inHashOrder([memberId, previous]);
-}
-
-function targetBefore(group: ConsumerGroup, { memberId, instanceId }: ConsumerMember): Assignment {
-  const previous = instanceId === null ? undefined : group.staticMembers.get(instanceId);
-  return group.targets.get(previous ?? memberId) ?? NO_PARTITIONS;
+/** Returns the ID of the static member that a member replaces, or else its own. */
+function formerIdOf(group: ConsumerGroup, { memberId, instanceId }: ConsumerMember): string {
+  return group.staticMember(instanceId)?.memberId ?? memberId;
 }
 
 /** Returns the topics that a member subscribes to by name or by regular expression. */

@@ -5,7 +5,11 @@
  */
 import { type Decision, decided } from '../../runtime/decision.ts';
 import type { GroupRecord } from '../records/group-record.ts';
-import { shareGroupEpochRecord, shareMemberTombstones } from '../records/share-group-records.ts';
+import {
+  shareGroupEpochRecord,
+  shareMemberTombstones,
+  shareTargetEpochRecord,
+} from '../records/share-group-records.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { ShareGroup } from './share-group.ts';
 import type { ShareMember } from './share-member.ts';
@@ -29,8 +33,8 @@ export function fenceShareMember<R>(
   const metadataHash = topics.hashOf(subscriptions.topics());
   timers.cancel(shareSessionKey(groupId, memberId));
   logger.info({ groupId, memberId }, 'removed member from the share group');
-  return decided(
-    [...shareMemberTombstones(groupId, memberId), shareGroupEpochRecord(groupId, group.groupEpoch + 1, metadataHash)],
-    response,
-  );
+  const epoch = group.groupEpoch + 1;
+  const records = [...shareMemberTombstones(groupId, memberId), shareGroupEpochRecord(groupId, epoch, metadataHash)];
+  if (group.members.size === 1) records.push(shareTargetEpochRecord(groupId, epoch, 0));
+  return decided(records, response);
 }

@@ -5,7 +5,11 @@
  */
 import { type Decision, decided, nothing } from '../../runtime/decision.ts';
 import type { GroupRecord } from '../records/group-record.ts';
-import { streamsEpochRecord, streamsMemberTombstones } from '../records/streams-group-records.ts';
+import {
+  streamsEpochRecord,
+  streamsMemberTombstones,
+  streamsTargetEpochRecord,
+} from '../records/streams-group-records.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import { StreamsGroup } from './streams-group.ts';
 import type { StreamsMember } from './streams-member.ts';
@@ -32,6 +36,7 @@ export function fenceStreamsMember<R>(
   timers.cancel(sessionKey(groupId, memberId));
   timers.cancel(rebalanceKey(groupId, memberId));
   const records = [...streamsMemberTombstones(groupId, memberId), streamsEpochRecord(groupId, { ...before, epoch })];
+  if (group.members.size === 1) records.push(streamsTargetEpochRecord(groupId, epoch, 0));
   return decided(records, response);
 }
 
