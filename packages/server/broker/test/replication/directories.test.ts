@@ -11,6 +11,7 @@ import {
   alterReplicaLogDirsApi,
   deleteRecordsApi,
   ErrorCode,
+  newAlterPartitionReassignmentsRequest,
   newAlterReplicaLogDirsRequest,
   newDeleteRecordsRequest,
   newIncrementalAlterConfigsRequest,
@@ -276,6 +277,29 @@ test('a cordoned directory gets no new replicas, whether the file or a later cha
   // Without the cordon, the second dozen would even the directories out, and the third would go to both.
   await directoriesOf('second');
   assert.deepEqual(await directoriesOf('third'), new Set(['/a']));
+});
+
+test('a manual assignment gives a cordoned broker no new replica, but may keep those that it has', async (t) => {
+  const cluster = await BrokerCluster.start({ brokers: 3 });
+  t.after(() => cluster.close());
+  await cluster.createTopic({
+    topic: 'old',
+    partitions: 2,
+    replicas: [
+      [1, 2],
+      [2, 3],
+    ],
+  });
+  await setConfig(cluster, 1, 'cordoned.log.dirs', '*');
+  await cluster.until(() => cluster.controller.image.cluster.brokers.get(1)!.cordonedDirectories?.length === 1);
+  const cordoned = /includes broker 1, but all its log directories are cordoned/;
+  await assert.rejects(cluster.createTopic({ topic: 'new', partitions: 1, replicas: [[2, 1]] }), cordoned);
+
+  const partitions = [0, 1].map((partitionIndex) => ({ partitionIndex, replicas: [2, 1] }));
+  const request = newAlterPartitionReassignmentsRequest({ timeoutMs: 10_000, topics: [{ name: 'old', partitions }] });
+  const { responses } = await cluster.controller.controller.alterPartitionReassignments({ requestVersion: 1 }, request);
+  const errorCodes = responses[0]!.partitions.map(({ errorCode }) => errorCode);
+  assert.deepEqual(errorCodes, [ErrorCode.NONE, ErrorCode.INVALID_REPLICA_ASSIGNMENT]);
 });
 
 test('creates a replica in the directory that was requested before the broker had it', async (t) => {

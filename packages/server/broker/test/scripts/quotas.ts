@@ -82,6 +82,7 @@ async function altered(r: Recorder): Promise<void> {
   await change('an unknown quota', alter(alice, [['no.such', 1]]));
   await change('a quota of addresses for a user', alter(alice, [['connection_creation_rate', 5]]));
   await change('a quota of zero', alter(alice, [['producer_byte_rate', 0]]));
+  await change('an infinite quota', alter(alice, [['request_percentage', Number.POSITIVE_INFINITY]]));
   await change('a fraction of a byte', alter(alice, [['producer_byte_rate', 1.5]]));
   const twice = [entryOf(alice, [['producer_byte_rate', 7]]), entryOf(alice, [['producer_byte_rate', 8]])];
   await change('an entity twice', newAlterClientQuotasRequest({ entries: twice }));

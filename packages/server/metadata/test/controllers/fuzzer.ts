@@ -19,6 +19,7 @@ import {
   newIncrementalAlterConfigsRequest,
 } from '@skarab/protocol';
 import type { TopicImage } from '../../src/core/image/topics-image.ts';
+import { hasUncordonedDirectory } from '../../src/core/registration/broker-registration.ts';
 import { directoryOf, registration } from '../test-node.ts';
 import type { ComparedControllers } from './compared-controllers.ts';
 
@@ -179,9 +180,14 @@ class Fuzzer {
   #reassign() {
     const topic = this.#topic();
     if (topic === undefined) return Promise.resolve();
+    // Only the JVM's controller rejects a replica that stays on a cordoned broker.
+    const keepsCordoned = (index: number, id: number): boolean => {
+      const broker = this.#controllers.image.cluster.brokers.get(id);
+      return broker !== undefined && !hasUncordonedDirectory(broker) && topic.partitions[index]!.replicas.includes(id);
+    };
     const partitions = this.#subset([...topic.partitions.keys()]).map((partitionIndex) => ({
       partitionIndex,
-      replicas: this.#chance(0.3) ? null : this.#replicas(),
+      replicas: this.#chance(0.3) ? null : this.#replicas().filter((id) => !keepsCordoned(partitionIndex, id)),
     }));
     const allowReplicationFactorChange = this.#chance(0.8);
     return this.#controllers.call(ApiKey.ALTER_PARTITION_REASSIGNMENTS, 1, () =>

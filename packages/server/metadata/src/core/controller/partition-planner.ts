@@ -7,6 +7,7 @@
 import type { Random } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
 import { placeReplicas } from '../placement/striped-replica-placer.ts';
+import { hasUncordonedDirectory } from '../registration/broker-registration.ts';
 import { newPartition, type PartitionRegistration } from '../registration/partition-registration.ts';
 import type { ClusterControl } from './cluster-control.ts';
 import type { ControllerState } from './controller-state.ts';
@@ -64,8 +65,16 @@ export class PartitionPlanner {
     };
   }
 
-  /** Returns an error unless `replicas` are distinct registered brokers and their number equals `replicationFactor`. */
-  reasonInvalidAssignment(replicas: readonly number[], replicationFactor: number | null): ErrorValue | null {
+  /**
+   * Returns an error unless `replicas` are distinct registered brokers and their number equals `replicationFactor`.
+   * A broker whose directories are all cordoned (KIP-1066) must be one of the partition's `current` replicas. JVM Kafka
+   * rejects those too, so that it can neither move a leader off such a broker nor replace another failed replica.
+   */
+  reasonInvalidAssignment(
+    replicas: readonly number[],
+    replicationFactor: number | null,
+    current: readonly number[] = [],
+  ): ErrorValue | null {
     if (replicas.length === 0) {
       return invalidAssignment('The manual partition assignment includes an empty replica list.');
     }
@@ -73,9 +82,15 @@ export class PartitionPlanner {
     const { brokers } = this.#state.image.cluster;
     const sorted = [...replicas].sort((a, b) => a - b);
     for (const [index, id] of sorted.entries()) {
-      if (!brokers.has(id)) {
+      const broker = brokers.get(id);
+      if (broker === undefined) {
         return invalidAssignment(
           `The manual partition assignment includes broker ${id}, but no such broker is registered.`,
+        );
+      }
+      if (!hasUncordonedDirectory(broker) && !current.includes(id)) {
+        return invalidAssignment(
+          `The manual partition assignment includes broker ${id}, but all its log directories are cordoned.`,
         );
       }
       if (id === sorted[index - 1]) {

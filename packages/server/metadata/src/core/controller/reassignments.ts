@@ -68,7 +68,7 @@ export class Reassignments {
     if (partition === undefined) return unknown(`Unable to find partition ${topicName}:${target.partitionIndex}.`);
     if (target.replicas === null) return this.#cancel(topic, target.partitionIndex, partition);
     const error =
-      this.#planner.reasonInvalidAssignment(target.replicas, null) ??
+      this.#planner.reasonInvalidAssignment(target.replicas, null, partition.replicas) ??
       (mayChangeFactor ? null : reasonFactorChanges(partition, target.replicas));
     if (error !== null) return { error };
     const { replicas, removing, adding } = beginReassignment(partition.replicas, target.replicas);
