@@ -6,10 +6,12 @@ import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { kafkaProviders } from '@skarab/config';
 import { parseWorkerOptions } from '@skarab/connect';
 import { DataError, RetriableError } from '@skarab/connector';
 import { startBroker } from '@skarab/testing';
 import { until } from '../../../../tests/harness/eventually.ts';
+import { freePort } from '../../../../tests/harness/ports.ts';
 import { loggerInto, scriptedSource, serversOf, sinkOf, statesOf, Workers } from './workers.ts';
 
 const broker = await startBroker();
@@ -157,6 +159,43 @@ test('with authentication, rejects an unsigned request of a worker before its bo
   const [response] = await once(sent, 'response');
   sent.on('error', () => {}).destroy();
   assert.equal(response.statusCode, 400);
+});
+
+test('an admin listener of its own needs credentials too (CVE-2026-115644)', async () => {
+  const users = join(directory, 'admin-users');
+  await writeFile(users, 'alice: open\n');
+  const url = `http://127.0.0.1:${await freePort()}`;
+  const authentication = { 'authentication.method': 'BASIC', 'authentication.users.file': users };
+  await using _server = await startServer({ ...authentication, 'admin.listeners': url });
+  const statusWith = async (headers: Record<string, string>) =>
+    (await fetch(`${url}/admin/loggers`, { headers })).status;
+  assert.deepEqual(
+    [await statusWith({}), await statusWith({ authorization: `Basic ${btoa('alice:open')}` })],
+    [401, 200],
+  );
+});
+
+test('validation quotes no part of what a provider has returned (CVE-2026-116593)', async (t) => {
+  const secrets = { SHORT: 'q7z', LIST: 'q7zq7z,(q7z', LINES: 'user=a\npassword="q7z', NUMBER: '-77177' };
+  const properties = {
+    'config.providers': 'env',
+    'config.providers.env.class': 'org.apache.kafka.common.config.provider.EnvVarConfigProvider',
+    'config.providers.env.param.allowlist.pattern': '.*',
+  };
+  const plugins = [scriptedSource([]), sinkOf(() => ({ async put() {} }))];
+  const workers = new Workers(t, broker, { plugins, properties, providers: kafkaProviders(secrets) });
+  const { herder } = await workers.start();
+  const leaks: string[] = [];
+  const creating = { ...SOURCE, 'topic.creation.default.partitions': '1' };
+  for (const base of [creating, { ...SINK, topics: 't', 'errors.deadletterqueue.topic.name': 'dead' }]) {
+    const names = (await herder.validate(base)).configs.map(({ value }) => value.name);
+    for (const name of [...names, 'producer.override.acks', 'consumer.override.sasl.jaas.config'])
+      for (const key of Object.keys(secrets)) {
+        const response = await herder.validate({ ...base, name: 'c', [name]: `$\{env:${key}}` }).catch(String);
+        if (/q7z|77177/i.test(JSON.stringify(response))) leaks.push(`${name}=${key}`);
+      }
+  }
+  assert.deepEqual(leaks, []);
 });
 
 test('warns of the settings of a converter that the connector does not name, and of overrides without effect', async (t) => {

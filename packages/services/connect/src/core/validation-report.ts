@@ -183,6 +183,11 @@ export class ValidationReport {
     }
   }
 
+  /** Whether the setting's value comes from a config provider. */
+  isProvided(name: string): boolean {
+    return this.#stored[name] !== this.#resolved[name];
+  }
+
   addError(name: string, message: string): void {
     const { errors } = this.#entryOf(name).value;
     if (!errors.includes(message)) errors.push(message);
@@ -191,7 +196,7 @@ export class ValidationReport {
   /** Sets the value that the report shows for a setting. A value resolved from a placeholder is never shown. */
   show(name: string, value: string | null): void {
     const entry = this.#entryOf(name);
-    if (this.#stored[name] === this.#resolved[name]) entry.value.value = value;
+    if (!this.isProvided(name)) entry.value.value = value;
   }
 
   result(className: string, redact: (text: string) => string): Validation {
@@ -212,16 +217,19 @@ export class ValidationReport {
   #withoutResolvedValue(name: string, error: string): string {
     const stored = this.#stored[name];
     if (stored === this.#resolved[name]) return error;
-    const parts = this.#resolved[name]!.toLowerCase().split(/[\s,;]+/);
-    const words = error.toLowerCase().split(/[\s,;[\]]+/);
-    if (!parts.some((part) => part !== '' && words.includes(part))) return error;
+    const quotes = (separator: RegExp): boolean => {
+      const words = new Set(error.toLowerCase().split(separator));
+      const parts = this.#resolved[name]!.toLowerCase().split(separator);
+      return parts.some((part) => part !== '' && words.has(part));
+    };
+    if (!quotes(/[\s,;[\]]+/) && !quotes(/[^\p{L}\p{N}]+/u)) return error;
     return `Invalid value ${stored} for configuration ${name}: The reason is hidden, because it would quote the value.`;
   }
 
   #entryOf(name: string): Entry {
     let entry = this.#entries.get(name);
     if (entry === undefined) {
-      const value = this.#stored[name] === this.#resolved[name] ? null : this.#stored[name]!;
+      const value = this.isProvided(name) ? this.#stored[name]! : null;
       entry = { definition: null, value: { name, value, recommended_values: [], errors: [], visible: true } };
       this.#entries.set(name, entry);
     }

@@ -121,6 +121,12 @@ function checkClass(
 function checkStage(context: ValidationContext, list: StageList, alias: string): void {
   const { config, report } = context;
   const use = stageUse(list, alias, config);
+  // The report names the settings of each alias, which would reveal whatever a placeholder in the list resolves to.
+  if (report.isProvided(list) && !(use.setting in config)) {
+    report.addError(list, `Each name that the config provider returns needs the setting ${list}.NAME.type.`);
+    return;
+  }
+
   const prefix = `${list}.${alias}.`;
   const [group, kind] =
     list === 'transforms' ? [`Transforms: ${alias}`, 'Transformation'] : [`Predicates: ${alias}`, 'Predicate'];
