@@ -98,6 +98,25 @@ test('what is wrong, or would weaken security if it were dropped, is refused wit
     );
 });
 
+test('rejects a listener that neither checks nor waives the issuer and the audience of tokens', () => {
+  const specWith = (more: Record<string, string>) => {
+    const listenerConfig = {
+      'sasl.enabled.mechanisms': 'OAUTHBEARER',
+      'oauthbearer.sasl.server.callback.handler.class':
+        'org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler',
+      'sasl.oauthbearer.jwks.endpoint.url': 'https://sso/keys',
+      'sasl.oauthbearer.expected.audience': 'kafka',
+      ...more,
+    };
+    return specOf(withListener({ authentication: { type: 'custom', sasl: true, listenerConfig } }));
+  };
+  const waiver = 'sasl.oauthbearer.allow.unverified.issuer';
+  for (const more of [{}, { [waiver]: 'false' }, { 'sasl.oauthbearer.expected.issuer': '' }])
+    assert.throws(() => specWith(more), /needs sasl\.oauthbearer\.expected\.issuer/);
+  specWith({ [waiver]: 'true' });
+  assert.throws(() => specOf(withOauth(OAUTH)), /needs oauth\.check\.audience/);
+});
+
 test("Strimzi's OAuth becomes Kafka's own", () => {
   const options = `${OAUTH} oauth.username.claim="name" oauth.check.audience=true oauth.client.id="kafka" oauth.ssl.truststore.location="/mnt/ca.crt"`;
   const { configuration, warnings } = specOf({

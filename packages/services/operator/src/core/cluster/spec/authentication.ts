@@ -72,9 +72,10 @@ export function authenticationConfig({ name, authentication }: Listener, warning
   }
 
   // A node does not start if it has a JWKS URL but no expected issuer or audience, so reject that here.
-  const has = (suffix: string): boolean => Object.keys(config).some((key) => key.endsWith(suffix));
+  const has = (suffix: string, value = /\S/): boolean =>
+    Object.entries(config).some(([key, text]) => key.endsWith(suffix) && value.test(text));
   const unchecked = ['issuer', 'audience'].find(
-    (claim) => !has(`.expected.${claim}`) && !has(`.allow.unverified.${claim}`),
+    (claim) => !has(`.expected.${claim}`) && !has(`.allow.unverified.${claim}`, /^\s*true\s*$/i),
   );
   if (has(JWKS_URL) && unchecked !== undefined)
     throw new InvalidResourceError(`The listener ${name} needs sasl.oauthbearer.expected.${unchecked}.`);
