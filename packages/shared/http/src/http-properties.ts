@@ -176,7 +176,6 @@ function authenticationOf(
   const usesCertificates = methods.length === 0 || methods.includes('CERTIFICATE');
   const oauth = new OAuthConfigs((name) => configs.get(name), undefined, {
     systemProperties: systemProperties(environment.env),
-    original: (name) => properties.get(name),
   });
 
   return new Authentication({

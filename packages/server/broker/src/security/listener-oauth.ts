@@ -12,12 +12,8 @@ export function listenerOAuth(
   { systemProperties }: LoginContexts,
 ): OAuthConfigs {
   const own = config.forListener(listener);
-  const prefix = `listener.name.${listener.toLowerCase()}.`;
-  const original = (name: string): string | undefined =>
-    [`${prefix}oauthbearer.${name}`, prefix + name, name].map((one) => config.originals.get(one)).find(Boolean);
   return new OAuthConfigs((name) => own.getForMechanism(OAUTHBEARER, name) ?? config.get(name), module, {
     systemProperties,
     needsAllowlists: true,
-    original,
   });
 }

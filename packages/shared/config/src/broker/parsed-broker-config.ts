@@ -211,11 +211,8 @@ function parseValues(originals: ReadonlyMap<string, string>): Map<string, Config
 /** Returns the configuration names that a broker accepts besides those in its ConfigDef. */
 export function otherBrokerConfigs(): string[] {
   const quotas = brokerQuotaConfigDef.keys.map(({ name }) => name);
-  return [...quotas, ...STANDARD_AUTHORIZER_CONFIGS, ...OPA_AUTHORIZER_CONFIGS, ...OAUTH_WAIVERS];
+  return [...quotas, ...STANDARD_AUTHORIZER_CONFIGS, ...OPA_AUTHORIZER_CONFIGS];
 }
-
-/** Kafka 4.4 requires an OAuth issuer and audience, and added these settings to opt out. Skarab follows that rule. */
-const OAUTH_WAIVERS = ['sasl.oauthbearer.allow.unverified.audience', 'sasl.oauthbearer.allow.unverified.issuer'];
 
 /** Returns whether `name` is a known broker configuration, with or without a listener prefix. */
 export function isBrokerConfig(name: string): boolean {
@@ -223,7 +220,5 @@ export function isBrokerConfig(name: string): boolean {
   if (STANDARD_AUTHORIZER_CONFIGS.has(name) || OPA_AUTHORIZER_CONFIGS.has(name)) return true;
   if (name === 'config.providers' || name.startsWith('config.providers.')) return true;
   const ofListener = nameWithoutListener(name) ?? '';
-  if (OAUTH_WAIVERS.some((one) => [name, ofListener, ofListener.replace(/^oauthbearer\./, '')].includes(one)))
-    return true;
   return brokerConfigDef.has(ofListener) || brokerConfigDef.has(ofListener.replace(/^[^.]*\./, ''));
 }

@@ -37,11 +37,6 @@ interface OAuthContext {
    * set allows everything.
    */
   readonly needsAllowlists?: boolean;
-  /**
-   * Returns the raw value of a property that Kafka 4.3 does not define. If this function is omitted, all such
-   * properties count as unset.
-   */
-  readonly original?: (name: string) => string | undefined;
 }
 
 export class OAuthConfigs {
@@ -54,14 +49,6 @@ export class OAuthConfigs {
     this.get = get;
     this.options = module?.options ?? new Map();
     this.#context = context;
-  }
-
-  /**
-   * Returns whether the operator has opted out of verifying a claim, with Kafka 4.4's
-   * `sasl.oauthbearer.allow.unverified.*` settings.
-   */
-  allowsUnverified(claim: 'issuer' | 'audience'): boolean {
-    return this.#context.original?.(`sasl.oauthbearer.allow.unverified.${claim}`)?.trim().toLowerCase() === 'true';
   }
 
   /** @throws ConfigError if the URL is missing, malformed or not allowed. */

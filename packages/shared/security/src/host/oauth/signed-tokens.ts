@@ -7,6 +7,10 @@ import { providerFetch } from './provider-fetch.ts';
 import { signedTokenCheck } from './signed-token-check.ts';
 
 const VALIDATORS = /^org\.apache\.kafka\.common\.security\.oauthbearer\.(Default|Broker)JwtValidator$/;
+const WAIVERS = {
+  issuer: 'sasl.oauthbearer.allow.unverified.issuer',
+  audience: 'sasl.oauthbearer.allow.unverified.audience',
+} as const;
 
 /**
  * Returns the validator. It rejects a token that lacks any of `requiredScopes`. Kafka itself requires no scopes.
@@ -63,8 +67,8 @@ export function signedTokens(
  */
 function requireWaiver(claim: 'issuer' | 'audience', configs: OAuthConfigs, logger: Logger): void {
   const name = `sasl.oauthbearer.expected.${claim}`;
-  if (!configs.allowsUnverified(claim)) {
-    const text = `Tokens of any ${claim} would be accepted. Set ${name}, or else sasl.oauthbearer.allow.unverified.${claim}=true.`;
+  if (!configs.get(WAIVERS[claim])) {
+    const text = `Tokens of any ${claim} would be accepted. Set ${name}, or else ${WAIVERS[claim]}=true.`;
     throw new ConfigError(name, null, text, text);
   }
   logger.warn({}, `OAUTHBEARER accepts tokens of any ${claim}: set ${name}`);
