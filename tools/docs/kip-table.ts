@@ -117,6 +117,7 @@ export const kipTable: readonly KipRow[] = [
   [1170, 'Bootstrap records in the first snapshot', 'served', ''],
   [1186, 'Controllers join the quorum automatically', 'served', ''],
   [1228, 'Transaction version in WriteTxnMarkers', 'served', ''],
+  [1241, 'Delayed upload to tiered storage', 'served', ''],
   [1251, 'Epochs of assigned partitions', 'served', ''],
   [1263, 'Intervals between assignments', 'served', ''],
   [1276, 'CIDR ranges in ACLs', 'served', ''],

@@ -268,6 +268,21 @@ test('marks a log with damaged data as uncleanable and logs an error', async () 
   assert.deepEqual(fixture.failures, []);
 });
 
+test('cleans no log with a record above max.decompressed.message.bytes, until that limit is raised', async () => {
+  const fixture = new LogFixture({ config: compacted });
+  const log = fixture.open();
+  const records = [{ timestamp: START_MS, key: Buffer.from('a'), value: Buffer.alloc(500) }];
+  log.appendAsLeader(buildBatch({ records, compression: 'gzip' }), { leaderEpoch: 0 });
+  fill(fixture, log);
+  const cleaner = cleanerOf(fixture, [log], { logger: silentLogger });
+  const cleansWith = (maxRecordBytes: number): Promise<boolean> => {
+    log.updateConfig({ ...log.config, maxRecordBytes });
+    return cleaner.cleanDirtiest();
+  };
+  assert.deepEqual([await cleansWith(500), cleaner.uncleanableLogs()], [false, [log]]);
+  assert.deepEqual([await cleansWith(600), cleaner.uncleanableLogs()], [true, []]);
+});
+
 test('takes the log directory offline when storage fails', async () => {
   const fixture = new LogFixture({ config: compacted });
   const log = fixture.open();

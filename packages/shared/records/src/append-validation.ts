@@ -23,6 +23,7 @@ import { type ExpansionAllowance, ONE_TURN } from './one-turn.ts';
 import { RecordBatch } from './record-batch.ts';
 import { checkRecords, isTimestampInRange, type RecordRules } from './record-check.ts';
 import { type ScanResult, scanRecords } from './record-scan.ts';
+import { recordSizeLimit } from './record-size.ts';
 import {
   type AppendOrigin,
   batchFailure,
@@ -244,6 +245,8 @@ function inspect(
 function scan(batch: RecordBatch, records: Uint8Array, options: AppendOptions): number | null {
   const { recordCount, baseTimestamp } = batch;
   if (batch.timestampType !== 'CreateTime' || batch.lastOffsetDelta !== recordCount - 1) return null;
+  // The scan does not look at sizes, so it may accept only a batch that as a whole is within the limit of one record.
+  if (records.length > recordSizeLimit(batch, options.maxRecordBytes)) return null;
   const rules = { baseTimestamp, needsKeys: options.compactedTopic };
   if (!scanRecords(records, 0, records.length, recordCount, rules, scanned)) return null;
   const { minTimestamp, maxTimestamp } = scanned;

@@ -51,5 +51,6 @@ export type { DecodedRecord, FieldValue, RecordHeader, SimpleRecord, TextRecord 
 export { RecordBatch } from './record-batch.ts';
 export type { RecordOutline } from './record-outline-decoder.ts';
 export { type RecordPositions, RecordReader, readHeadersAt } from './record-reader.ts';
+export { RecordTooLargeError, recordSizeLimit } from './record-size.ts';
 export { decrementSequence, incrementSequence } from './sequence.ts';
 export type { AppendOrigin, RecordError, ValidationFailure } from './validation.ts';

@@ -16,6 +16,8 @@ export interface RecordRules {
   readonly timestampBeforeMaxMs: number;
   readonly timestampAfterMaxMs: number;
   readonly compactedTopic: boolean;
+  /** The topic's `max.decompressed.message.bytes`. Default: no limit. */
+  readonly maxRecordBytes?: number;
   readonly topicPartition: string;
 }
 
@@ -64,7 +66,7 @@ export class RecordCheck {
     this.#rules = rules;
     this.#baseOffset = batch.baseOffset;
     this.#isLogAppendTime = batch.timestampType === 'LogAppendTime';
-    this.#decoder = new RecordOutlineDecoder(batch, (record) => this.#onRecord(record));
+    this.#decoder = new RecordOutlineDecoder(batch, (record) => this.#onRecord(record), rules.maxRecordBytes);
   }
 
   push(bytes: Uint8Array): void {

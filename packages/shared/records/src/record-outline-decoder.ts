@@ -7,6 +7,7 @@
 import { CorruptDataError, saturate } from '@skarab/base';
 import type { RecordContext } from './record.ts';
 import type { RecordBatch } from './record-batch.ts';
+import { RecordTooLargeError, recordSizeLimit } from './record-size.ts';
 
 /** A record without its contents. The object is reused for the next record. */
 export interface RecordOutline {
@@ -39,6 +40,7 @@ const Field = {
 export class RecordOutlineDecoder {
   readonly #context: RecordContext;
   readonly #count: number;
+  readonly #sizeLimit: number;
   readonly #visit: (record: RecordOutline) => void;
   readonly #record: RecordOutline = { index: 0, offset: 0, timestamp: 0, keySize: 0, valueSize: 0 };
   #field: number = Field.SIZE;
@@ -59,7 +61,8 @@ export class RecordOutlineDecoder {
   #weight = 0;
 
   /** @throws CorruptDataError for a negative number of records. */
-  constructor(batch: RecordBatch, visit: (record: RecordOutline) => void) {
+  constructor(batch: RecordBatch, visit: (record: RecordOutline) => void, maxRecordBytes?: number) {
+    this.#sizeLimit = recordSizeLimit(batch, maxRecordBytes);
     this.#context = batch.recordContext();
     this.#count = batch.recordCount;
     this.#visit = visit;
@@ -70,6 +73,7 @@ export class RecordOutlineDecoder {
    * Processes the next bytes.
    *
    * @throws CorruptDataError if they are not valid records.
+   * @throws RecordTooLargeError
    */
   push(bytes: Uint8Array): void {
     const end = bytes.length;
@@ -136,6 +140,7 @@ export class RecordOutlineDecoder {
     switch (this.#field) {
       case Field.SIZE:
         if (value <= 0) throw this.#corrupt(`invalid size ${value}`);
+        if (value > this.#sizeLimit) throw new RecordTooLargeError(value, this.#sizeLimit);
         this.#left = value;
         this.#field = Field.ATTRIBUTES;
         return;

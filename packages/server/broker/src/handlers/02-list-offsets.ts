@@ -20,6 +20,7 @@ import {
   newListOffsetsPartitionResponse,
   newListOffsetsResponse,
 } from '@skarab/protocol';
+import { RecordTooLargeError } from '@skarab/records';
 import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
@@ -203,7 +204,12 @@ async function lookUp(
 
   const found =
     (RemoteSearches.isNeeded(partition, timestamp) ? await remote.find(partition, timestamp) : null) ??
-    (await inspector.locate((fromOffset) => partition.offsetForTimestamp(timestamp, fromOffset)));
+    (await inspector
+      .locate((fromOffset) => partition.offsetForTimestamp(timestamp, fromOffset))
+      .catch((error: unknown) => {
+        if (error instanceof RecordTooLargeError) return ErrorCode.INVALID_RECORD;
+        throw error;
+      }));
   if (typeof found === 'number') return found;
 
   const isEarliest = timestamp === EARLIEST || timestamp === EARLIEST_LOCAL;

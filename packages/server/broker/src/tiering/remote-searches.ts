@@ -7,6 +7,7 @@
 import { type Clock, ConcurrencyLimit, KafkaError, withDeadline } from '@skarab/base';
 import type { TimestampAndOffset } from '@skarab/log';
 import { ErrorCode } from '@skarab/protocol';
+import { RecordTooLargeError } from '@skarab/records';
 import type { Partition } from '../replica/partition.ts';
 
 const MAX_TIMESTAMP = -3;
@@ -32,7 +33,7 @@ export class RemoteSearches {
     return log.localStartOffset > log.logStartOffset && (timestamp >= 0 || timestamp === MAX_TIMESTAMP);
   }
 
-  /** Returns the record for a timestamp, null if it is not in the remote part of the log, or a retriable error. */
+  /** Returns the record for a timestamp, null if it is not in the remote part of the log, or an error code. */
   find(partition: Partition, timestamp: number): Promise<TimestampAndOffset | null | ErrorCode> {
     this.count++;
     const late = new AbortController();
@@ -40,6 +41,7 @@ export class RemoteSearches {
       .run(() => this.#find(partition, timestamp, late.signal))
       .catch((error: unknown) => {
         if (late.signal.aborted) return null;
+        if (error instanceof RecordTooLargeError) return ErrorCode.INVALID_RECORD;
         if (!(error instanceof KafkaError)) throw error;
         return ErrorCode.KAFKA_STORAGE_ERROR;
       });

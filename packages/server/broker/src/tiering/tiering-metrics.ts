@@ -74,8 +74,8 @@ function addPartitionGauges(metrics: MetricsRegistry, deps: TieringMetricsDepend
 
   const lagOf = ({ replica: { log } }: Led) =>
     log.config.copiesToRemote ? log.tier.copyLag : { bytes: 0, segments: 0 };
-  summed('RemoteCopyLagBytes', 'Bytes of the closed segments that are waiting to be copied', (led) => lagOf(led).bytes);
-  summed('RemoteCopyLagSegments', 'Closed segments that are waiting to be copied', (led) => lagOf(led).segments);
+  summed('RemoteCopyLagBytes', 'Bytes of the closed segments that are due to be copied', (led) => lagOf(led).bytes);
+  summed('RemoteCopyLagSegments', 'Closed segments that are due to be copied', (led) => lagOf(led).segments);
   summed(
     'RemoteDeleteLagBytes',
     'Bytes of the remote segments that are waiting to be deleted',

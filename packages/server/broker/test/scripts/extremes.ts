@@ -18,12 +18,15 @@ import {
   newDescribeShareGroupOffsetsRequestGroup,
   newElectLeadersRequest,
   newFeatureUpdateKey,
+  newListOffsetsPartition,
+  newListOffsetsRequest,
   newUpdateFeaturesRequest,
   newWriteTxnMarkersRequest,
 } from '@skarab/protocol';
+import { T0 } from '../transcript/normalise.ts';
 import type { Recorder } from '../transcript/recorder.ts';
 import type { Script } from '../transcript/script.ts';
-import { groupsReady, makeTopic } from './messages.ts';
+import { batch, groupsReady, makeTopic, produce } from './messages.ts';
 
 const TOPIC = 'extremes';
 /** The longest text that a request can contain. An error message that repeats it does not fit into a response. */
@@ -108,6 +111,39 @@ async function oddNames(r: Recorder): Promise<void> {
   );
 }
 
+async function largeRecords(r: Recorder): Promise<void> {
+  const topic = `${TOPIC}-records`;
+  await makeTopic(r, topic, { partitions: 1, configs: { 'max.decompressed.message.bytes': '108' } });
+  const send = (title: string, size: number, compression: 'none' | 'gzip') => {
+    const records = batch(['a'.repeat(100), 'b'.repeat(size)], { compression });
+    return r.call(title, ApiKey.PRODUCE, 12, produce({ topic, records }));
+  };
+  await send('compressed records at max.decompressed.message.bytes', 100, 'gzip');
+  await send('a compressed record above max.decompressed.message.bytes', 101, 'gzip');
+  await send('an uncompressed record above max.decompressed.message.bytes', 101, 'none');
+
+  // The broker compresses this record itself, and so finds it only in a search.
+  const recompressed = `${TOPIC}-recompressed`;
+  const configs = { 'max.decompressed.message.bytes': '108', 'compression.type': 'gzip' };
+  await makeTopic(r, recompressed, { partitions: 1, configs });
+  const records = batch(['a', 'b'.repeat(101)]);
+  await r.call(
+    'a large record that the topic compresses',
+    ApiKey.PRODUCE,
+    12,
+    produce({ topic: recompressed, records }),
+  );
+  for (const [title, timestamp] of [
+    ['before', T0],
+    ['at', T0 + 1],
+    ['by maximum at', -3],
+  ] as const) {
+    const partitions = [newListOffsetsPartition({ timestamp: BigInt(timestamp) })];
+    const request = newListOffsetsRequest({ replicaId: -1, topics: [{ name: recompressed, partitions }] });
+    await r.call(`a search ${title} a large record`, ApiKey.LIST_OFFSETS, 9, request);
+  }
+}
+
 export const extremesScript: Script = {
   name: 'extremes',
   run: async (r, { port }) => {
@@ -117,5 +153,6 @@ export const extremesScript: Script = {
     await noTime(r);
     await oddNames(r);
     await r.call('too many partitions', ApiKey.CREATE_PARTITIONS, 3, grow(60_000));
+    await largeRecords(r);
   },
 };

@@ -49,6 +49,43 @@ test('deletes a copied segment from the disk although its timestamps are in the 
   assert.deepEqual(await tiered.consume(), valuesUpTo(7));
 });
 
+test('copies a segment only after remote.copy.lag.ms, and does not count it as lag before', async (t) => {
+  const configs = { 'local.retention.bytes': '-2', 'remote.copy.lag.ms': '5000' };
+  const tiered = await TieredCluster.start(t, { configs });
+  await tiered.produce(PER_SEGMENT + 1);
+  await tiered.simulation.pass(4000);
+  assert.deepEqual([tiered.stored.length, tiered.log().tier.copyLag.segments], [0, 0]);
+  await tiered.simulation.pass(2000);
+  assert.equal(tiered.stored.length, 1);
+
+  await tiered.produce(PER_SEGMENT, { timestampOf: () => tiered.simulation.clock.nowMs() + 3_000_000 });
+  await tiered.simulation.pass(1000);
+  assert.equal(tiered.stored.length, 2, 'a timestamp from the future delays nothing');
+});
+
+test('copies a segment only after remote.copy.lag.bytes of newer records, which can change', async (t) => {
+  const properties = { 'log.remote.copy.lag.ms': '-1', 'log.remote.copy.lag.bytes': '1500' };
+  const tiered = await TieredCluster.start(t, { properties, configs: { 'local.retention.bytes': '-2' } });
+  const storedAfter = async (count: number): Promise<number> => {
+    await tiered.produce(count);
+    await tiered.simulation.pass(2000);
+    return tiered.stored.length;
+  };
+  // A batch has 190 bytes.
+  assert.deepEqual([await storedAfter(PER_SEGMENT + 7), await storedAfter(1)], [0, 1]);
+  await tiered.alter({ 'remote.copy.lag.bytes': '0' });
+  assert.equal(await storedAfter(0), 2);
+});
+
+test('delays no copy beyond the local retention, although the default of that was lowered later', async (t) => {
+  const configs = { 'local.retention.bytes': '-2', 'remote.copy.lag.ms': '3600000' };
+  const tiered = await TieredCluster.start(t, { configs });
+  await tiered.produce(7);
+  await tiered.alter({ 'log.local.retention.ms': '1500' }, ConfigResourceType.BROKER);
+  await tiered.untilRemote(7);
+  assert.deepEqual(await tiered.consume(), valuesUpTo(7));
+});
+
 test('deletes no local segment while the store fails, and copies nothing of an open transaction', async (t) => {
   const tiered = await TieredCluster.start(t);
   tiered.store.script = () => 'error';

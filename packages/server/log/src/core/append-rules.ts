@@ -14,6 +14,7 @@ export function appendRules(state: LogState, leaderEpoch: number, origin: Append
     targetCompression: config.compressionType,
     compressionLevel: config.compressionLevel,
     maxMessageBytes: config.maxMessageBytes,
+    maxRecordBytes: config.maxRecordBytes,
     nowMs: state.environment.clock.nowMs(),
     timestampType: config.messageTimestampType,
     timestampBeforeMaxMs: config.messageTimestampBeforeMaxMs,

@@ -1,6 +1,6 @@
 /**
  * The log operations that tiered storage needs. They provide the closed segments to copy, and the local data that a
- * remote read needs.
+ * remote read needs. A topic can delay the copies, so that fewer records are stored in both tiers (KIP-1241).
  *
  * Source: org.apache.kafka.storage.internals.log.UnifiedLog, LogSegment.
  */
@@ -90,15 +90,36 @@ export class LogTier {
     return Math.max(this.#state.pendingUploadOffset, this.#state.localStartOffset);
   }
 
-  /** The closed segments that are not in remote storage yet. */
+  /** The closed segments that are due to be copied to remote storage. Those that the topic delays don't count. */
   get copyLag(): { readonly segments: number; readonly bytes: number } {
-    const pending = this.#state.segments.inactiveFrom(this.pendingOffset);
-    return { segments: pending.length, bytes: pending.reduce((sum, { size }) => sum + size, 0) };
+    const lag = { segments: 0, bytes: 0 };
+    let newerBytes = this.onlyLocalBytes;
+    for (const segment of this.#state.segments.inactiveFrom(this.pendingOffset)) {
+      newerBytes -= segment.size;
+      if (this.#isDelayed(segment.largestTimestamp, () => newerBytes)) break;
+      lag.segments++;
+      lag.bytes += segment.size;
+    }
+    return lag;
   }
 
   /** The total size of the segments that are only local, including the active segment. */
   get onlyLocalBytes(): number {
-    return this.copyLag.bytes + this.#state.segments.active.size;
+    const { segments } = this.#state;
+    return segments.inactiveFrom(this.pendingOffset).reduce((sum, { size }) => sum + size, segments.active.size);
+  }
+
+  /** Whether the first copy of a segment must wait, because the segment has reached neither `remote.copy.lag.*`. */
+  isDelayed({ maxTimestamp, nextOffset }: ClosedSegment): boolean {
+    return this.#isDelayed(maxTimestamp, () => this.bytesFrom(nextOffset));
+  }
+
+  #isDelayed(maxTimestamp: number, newerBytes: () => number): boolean {
+    const { config, environment } = this.#state;
+    const ageMs = environment.clock.nowMs() - maxTimestamp;
+    // A timestamp from the future says nothing about the age, and must not keep this and all later segments waiting.
+    const isOld = ageMs >= config.copyLagMs || (ageMs < 0 && Number.isFinite(config.copyLagMs));
+    return !isOld && newerBytes() < config.copyLagBytes;
   }
 
   /**

@@ -13,6 +13,7 @@ import {
   ONE_TURN,
   type RecordBatch,
   type RecordOutline,
+  recordSizeLimit,
 } from '@skarab/records';
 import type { BatchScan } from './batch-scan.ts';
 import type { LogSegment } from './log-segment.ts';
@@ -48,6 +49,7 @@ export interface TimestampAndOffset {
 interface LargeBatch {
   readonly batch: RecordBatch;
   readonly matches: (record: Candidate) => boolean;
+  readonly maxRecordBytes: number;
 }
 
 /** The properties by which records are searched. */
@@ -59,6 +61,7 @@ type Candidate = Pick<RecordOutline, 'timestamp' | 'offset'>;
  */
 export function offsetForTimestamp(state: LogState, timestamp: number, fromOffset: number): TimestampAndOffset | null {
   const { epochs, segments, logStartOffset, localStartOffset, highestRemoteOffset, logEnd } = state;
+  const { maxRecordBytes } = state.config;
   const at = (offset: number): TimestampAndOffset => ({
     timestamp: NO_TIMESTAMP,
     offset,
@@ -82,11 +85,12 @@ export function offsetForTimestamp(state: LogState, timestamp: number, fromOffse
       return findMaxTimestamp(
         segments.all().reduce((a, b) => (b.maxTimestamp.timestamp > a.maxTimestamp.timestamp ? b : a)),
         fromOffset,
+        maxRecordBytes,
       );
     default:
       for (const segment of segments.all()) {
         if (segment.largestTimestamp < timestamp) continue;
-        const found = findByTimestamp(segment, timestamp, Math.max(logStartOffset, fromOffset));
+        const found = findByTimestamp(segment, timestamp, Math.max(logStartOffset, fromOffset), maxRecordBytes);
         // If the log is not tiered, stop at this segment even if all its matching records are below the log start
         // offset, as JVM Kafka does. In a tiered log, continue with the next segment, because such segments are common
         // there until retention removes them.
@@ -97,24 +101,30 @@ export function offsetForTimestamp(state: LogState, timestamp: number, fromOffse
 }
 
 /** Returns the first record of a segment with at least this timestamp and offset, or null. */
-function findByTimestamp(segment: LogSegment, timestamp: number, startOffset: number): TimestampAndOffset | null {
+function findByTimestamp(
+  segment: LogSegment,
+  timestamp: number,
+  startOffset: number,
+  maxRecordBytes: number,
+): TimestampAndOffset | null {
   const indexed = segment.timeIndex.lookup(timestamp);
   const scan = segment.scanFrom(Math.max(indexed.offset, startOffset));
   while (scan.next()) {
     if (scan.maxTimestamp < timestamp || scan.lastOffset < startOffset) continue;
-    const found = findRecord(segment, scan, (record) => record.timestamp >= timestamp && record.offset >= startOffset);
+    const matches = (record: Candidate): boolean => record.timestamp >= timestamp && record.offset >= startOffset;
+    const found = findRecord(segment, scan, matches, maxRecordBytes);
     if (found !== null) return found;
   }
   return null;
 }
 
 /** Returns the record with the largest timestamp of a segment, or null. */
-function findMaxTimestamp(segment: LogSegment, fromOffset: number): TimestampAndOffset | null {
+function findMaxTimestamp(segment: LogSegment, fromOffset: number, maxRecordBytes: number): TimestampAndOffset | null {
   const { timestamp, offset } = segment.maxTimestamp;
   const scan = segment.scanFrom(Math.max(offset, fromOffset));
   while (scan.next()) {
     if (scan.maxTimestamp !== timestamp || scan.lastOffset < fromOffset) continue;
-    const found = findRecord(segment, scan, (record) => record.timestamp === timestamp);
+    const found = findRecord(segment, scan, (record) => record.timestamp === timestamp, maxRecordBytes);
     if (found !== null) return found;
   }
   return null;
@@ -124,25 +134,28 @@ function findRecord(
   segment: LogSegment,
   { position, size }: BatchScan,
   matches: (record: Candidate) => boolean,
+  maxRecordBytes: number,
 ): TimestampAndOffset | null {
   const bytes = new Uint8Array(size);
   segment.log.read(bytes, position);
   const batch = batchAt(bytes);
   const leaderEpoch = batch.partitionLeaderEpoch >= 0 ? batch.partitionLeaderEpoch : null;
+  const large = { batch, matches, maxRecordBytes };
   // Only batches of the current format can be searched in slices.
-  const found = batch instanceof LegacyBatch ? (batch.records().find(matches) ?? null) : findWithinTurn(batch, matches);
+  const found = batch instanceof LegacyBatch ? (batch.records().find(matches) ?? null) : findWithinTurn(large);
   if (found === undefined) {
     const { baseOffset: offset, baseTimestamp: timestamp } = batch;
-    return { timestamp, offset, leaderEpoch, within: { batch, matches } };
+    return { timestamp, offset, leaderEpoch, within: large };
   }
   return found === null ? null : { timestamp: found.timestamp, offset: found.offset, leaderEpoch };
 }
 
 /**
  * Returns the first record that matches, or null if no record matches. Returns undefined if the batch is damaged, or
- * too large to search in one event loop iteration.
+ * too large to search in one event loop iteration, or large enough to have a record above `maxRecordBytes`.
  */
-function findWithinTurn(batch: RecordBatch, matches: (record: Candidate) => boolean): DecodedRecord | null | undefined {
+function findWithinTurn({ batch, matches, maxRecordBytes }: LargeBatch): DecodedRecord | null | undefined {
   if (batch.recordCount > ONE_TURN.readRecords) return undefined;
-  return unlessCorrupt(() => batch.records(ONE_TURN.decompressedBytes).find(matches) ?? null, undefined);
+  const maxBytes = Math.min(ONE_TURN.decompressedBytes, recordSizeLimit(batch, maxRecordBytes));
+  return unlessCorrupt(() => batch.records(maxBytes).find(matches) ?? null, undefined);
 }

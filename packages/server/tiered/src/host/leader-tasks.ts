@@ -102,7 +102,8 @@ export class LeaderTasks {
     if (remote === undefined || !this.#isCurrent || !log.config.copiesToRemote) return false;
 
     this.#partition.refresh();
-    const closed = log.tier.nextToCopy() ?? this.#nextToReplace(remote);
+    const next = log.tier.nextToCopy();
+    const closed = next === undefined || log.tier.isDelayed(next) ? this.#nextToReplace(remote) : next;
     if (closed === undefined) return false;
 
     const { random, counts, logger } = this.#environment;

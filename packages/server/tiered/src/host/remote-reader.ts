@@ -5,6 +5,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { type Clock, CorruptDataError, StateError, TimeSlice, type Uuid } from '@skarab/base';
+import type { LogConfig } from '@skarab/config';
 import {
   type AbortedTxn,
   collectAbortedIn,
@@ -109,7 +110,8 @@ export class RemoteReader {
     for (let offset = log.logStartOffset; offset < log.localStartOffset; ) {
       signal.throwIfAborted();
       const piece = pieceAt(remote, offset);
-      const found = piece.segment.maxTimestamp >= timestamp ? await this.#searchPiece(piece, timestamp, slice) : null;
+      const found =
+        piece.segment.maxTimestamp >= timestamp ? await this.#searchPiece(piece, timestamp, slice, log.config) : null;
       if (found !== null) return found;
       if (slice.isOver) await slice.renew();
       offset = Math.max(piece.nextOffset, log.logStartOffset);
@@ -140,10 +142,10 @@ export class RemoteReader {
 
     for (const piece of partial) {
       if (piece.segment.maxTimestamp <= largest) continue;
-      const isInPiece = (await this.#searchPiece(piece, piece.segment.maxTimestamp, slice)) !== null;
+      const isInPiece = (await this.#searchPiece(piece, piece.segment.maxTimestamp, slice, log.config)) !== null;
       largest = Math.max(
         largest,
-        isInPiece ? piece.segment.maxTimestamp : await this.#scanTimestamps(piece, slice, signal),
+        isInPiece ? piece.segment.maxTimestamp : await this.#scanTimestamps(piece, slice, log.config, signal),
       );
     }
 
@@ -186,7 +188,12 @@ export class RemoteReader {
   }
 
   /** Returns the largest timestamp in a piece by reading all of it. */
-  async #scanTimestamps(piece: Piece, slice: TimeSlice, signal: AbortSignal): Promise<number> {
+  async #scanTimestamps(
+    piece: Piece,
+    slice: TimeSlice,
+    { maxRecordBytes }: LogConfig,
+    signal: AbortSignal,
+  ): Promise<number> {
     const memory = Buffer.allocUnsafeSlow(SEARCH_BYTES);
     const pause = () => (slice.isOver ? slice.renew() : undefined);
     let largest = -1;
@@ -202,7 +209,7 @@ export class RemoteReader {
       if (found === undefined) break;
       for (const batch of iterateBatches(found.records)) {
         if (batch.baseOffset >= piece.startOffset) largest = Math.max(largest, batch.maxTimestamp);
-        else await findRecord(batch.inCurrentFormat(), visit, pause);
+        else await findRecord(batch.inCurrentFormat(), visit, pause, maxRecordBytes);
       }
       startOffset = found.nextOffset;
     }
@@ -210,7 +217,12 @@ export class RemoteReader {
     return largest;
   }
 
-  async #searchPiece(piece: Piece, timestamp: number, slice: TimeSlice): Promise<TimestampAndOffset | null> {
+  async #searchPiece(
+    piece: Piece,
+    timestamp: number,
+    slice: TimeSlice,
+    { maxRecordBytes }: LogConfig,
+  ): Promise<TimestampAndOffset | null> {
     const { segment, nextOffset } = piece;
     const indexed = offsetIn(await this.#store.index(segment, 'timestamp'), segment.startOffset, timestamp);
     const memory = Buffer.allocUnsafeSlow(SEARCH_BYTES);
@@ -223,7 +235,9 @@ export class RemoteReader {
       if (found === undefined) break;
       for (const batch of iterateBatches(found.records)) {
         const record =
-          batch.maxTimestamp < timestamp ? null : await findRecord(batch.inCurrentFormat(), matches, pause);
+          batch.maxTimestamp < timestamp
+            ? null
+            : await findRecord(batch.inCurrentFormat(), matches, pause, maxRecordBytes);
         if (record === null) continue;
         const leaderEpoch = batch.partitionLeaderEpoch < 0 ? null : batch.partitionLeaderEpoch;
         return { timestamp: record.timestamp, offset: record.offset, leaderEpoch };

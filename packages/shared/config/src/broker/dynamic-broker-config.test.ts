@@ -269,3 +269,13 @@ test('takes the settings of tiered storage only from the file', () => {
   assert.deepEqual(config.updateBroker(configs).warnings, ['Non-dynamic configs will be ignored: [rsm.config.url]']);
   assert.equal(config.current.originals.has('rsm.config.url'), false);
 });
+
+test('rejects a default copy lag above the local retention', () => {
+  const faultOf = (more: Record<string, string>) => reconfigurationFault(layered().current, layered(more).current);
+  assert.equal(faultOf({ 'log.remote.copy.lag.bytes': '5', 'log.remote.copy.lag.ms': '604800000' }), undefined);
+  assert.match(faultOf({ 'log.remote.copy.lag.ms': '604800001' })!, /effective value: 604800000/);
+  assert.equal(
+    faultOf({ 'log.remote.copy.lag.bytes': '5', 'log.local.retention.bytes': '4' }),
+    'Invalid value 5 for configuration log.remote.copy.lag.bytes: Value must not exceed log.local.retention.bytes (effective value: 4)',
+  );
+});

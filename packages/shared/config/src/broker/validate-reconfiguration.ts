@@ -73,8 +73,19 @@ function cleanerFault(from: BrokerConfig, to: BrokerConfig): string | undefined 
 function localRetentionFault(to: BrokerConfig): string | undefined {
   return (
     localLimitFault('ms', to.get('log.local.retention.ms'), to.logRetentionTimeMs) ??
-    localLimitFault('bytes', to.get('log.local.retention.bytes'), to.get('log.retention.bytes'))
+    localLimitFault('bytes', to.get('log.local.retention.bytes'), to.get('log.retention.bytes')) ??
+    copyLagFault('ms', to, to.logRetentionTimeMs) ??
+    copyLagFault('bytes', to, to.get('log.retention.bytes'))
   );
+}
+
+/** Checks the default copy lag (KIP-1241) against the local retention. `all` is the total retention limit. */
+function copyLagFault(unit: 'ms' | 'bytes', to: BrokerConfig, all: number): string | undefined {
+  const [lag, configured] = [to.get(`log.remote.copy.lag.${unit}`), to.get(`log.local.retention.${unit}`)];
+  const local = configured === -2 ? all : configured;
+  if (local < 0 || lag <= local) return undefined;
+  const reason = `Value must not exceed log.local.retention.${unit} (effective value: ${local})`;
+  return `Invalid value ${lag} for configuration log.remote.copy.lag.${unit}: ${reason}`;
 }
 
 /**

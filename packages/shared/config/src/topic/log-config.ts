@@ -43,11 +43,19 @@ export interface LogConfig {
   readonly localRetentionBytes: number;
   readonly localRetentionMs: number;
   /**
+   * How many newer bytes, or how much time after its newest record, let a closed segment be copied to remote storage.
+   * Either suffices. `Infinity` means that this limit never applies.
+   */
+  readonly copyLagBytes: number;
+  readonly copyLagMs: number;
+  /**
    * True if a replica outside the ISR may become leader, which keeps the partition available but can lose committed
    * records.
    */
   readonly uncleanLeaderElectionEnable: boolean;
   readonly maxMessageBytes: number;
+  /** `max.decompressed.message.bytes`: the maximum size of one record of a compressed batch. */
+  readonly maxRecordBytes: number;
   readonly indexIntervalBytes: number;
   readonly deleteRetentionMs: number;
   readonly minCompactionLagMs: number;
@@ -81,6 +89,13 @@ export function buildLogConfig(values: ConfigValues<TopicConfigValues>): LogConf
     return local === SAME_AS_WHOLE_LOG ? values.get(`retention.${unit}`) : local;
   };
 
+  // The lag ends with the local retention at the latest. Validation cannot ensure that, because the lag and the
+  // retention may come from different layers, and a broker's defaults can change later.
+  const copyLag = (unit: 'bytes' | 'ms'): number => {
+    const limits = [values.get(`remote.copy.lag.${unit}`), localRetention(unit)];
+    return orNever(Math.min(...limits.filter((limit) => limit >= 0)));
+  };
+
   return {
     segmentBytes: values.get('internal.segment.bytes') ?? values.get('segment.bytes'),
     segmentMs: orNever(values.get('segment.ms')),
@@ -95,8 +110,11 @@ export function buildLogConfig(values: ConfigValues<TopicConfigValues>): LogConf
     deletesRemote: !isTiered && values.get('remote.log.delete.on.disable'),
     localRetentionBytes: localRetention('bytes'),
     localRetentionMs: orNever(localRetention('ms')),
+    copyLagBytes: copyLag('bytes'),
+    copyLagMs: copyLag('ms'),
     uncleanLeaderElectionEnable: values.get('unclean.leader.election.enable'),
     maxMessageBytes: values.get('max.message.bytes'),
+    maxRecordBytes: values.get('max.decompressed.message.bytes'),
     indexIntervalBytes: values.get('index.interval.bytes'),
     deleteRetentionMs: values.get('delete.retention.ms'),
     minCompactionLagMs: values.get('min.compaction.lag.ms'),

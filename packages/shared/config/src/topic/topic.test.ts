@@ -29,8 +29,11 @@ test("a topic without overrides has Kafka's defaults", () => {
     deletesRemote: false,
     localRetentionBytes: -1,
     localRetentionMs: 604_800_000,
+    copyLagBytes: Number.POSITIVE_INFINITY,
+    copyLagMs: 0,
     retentionMs: 604_800_000,
     maxMessageBytes: 1_048_588,
+    maxRecordBytes: 2_147_483_639,
     indexIntervalBytes: 4096,
     deleteRetentionMs: 86_400_000,
     minCompactionLagMs: 0,
@@ -125,6 +128,12 @@ test('validates the configurations of tiered topics with the messages of Kafka',
     errorFor({ ...on, 'local.retention.bytes': '-1', 'retention.bytes': '4' }),
     'Invalid value -1 for configuration local.retention.bytes: Value must not be -1 as retention.bytes value is set as 4.',
   );
+  assert.equal(errorFor({ ...on, 'remote.copy.lag.ms': '5', 'local.retention.ms': '5' }), 'valid');
+  assert.equal(errorFor({ ...on, 'remote.copy.lag.bytes': '5' }), 'valid');
+  assert.equal(
+    errorFor({ ...on, 'remote.copy.lag.bytes': '5', 'retention.bytes': '4' }),
+    'Invalid value 5 for configuration remote.copy.lag.bytes: Value must not exceed local.retention.bytes (effective value: 4)',
+  );
   assert.match(errorFor({ ...on, 'remote.log.copy.disable': 'true', 'local.retention.ms': '5' }), /identical value/);
   assert.match(errorFor({}, on), /^It is invalid to disable remote storage without deleting remote data/);
   assert.equal(errorFor({ 'remote.log.delete.on.disable': 'true' }, on), 'valid');
@@ -172,6 +181,6 @@ test('effectiveTopicConfig returns the configured text and its source', () => {
   assert.deepEqual(of('retention.ms'), { value: '0', source: ConfigSource.STATIC_BROKER_CONFIG });
   assert.deepEqual(of('retention.bytes'), { value: '-1', source: ConfigSource.DEFAULT_CONFIG });
   const all = effectiveTopicConfigs(own, layers);
-  assert.equal(all.length, 33);
+  assert.equal(all.length, 37);
   assert.ok(all.every((one) => one.synonyms.length === 0));
 });

@@ -63,6 +63,7 @@ export function checkTieredTopic(
   }
 
   checkLocalRetention(values);
+  checkCopyLag(values);
   if (values.get('remote.log.copy.disable')) checkSameRetention(values);
 }
 
@@ -85,6 +86,22 @@ function checkLocalRetention(values: ConfigValues<TopicConfigValues>): void {
       throw new ConfigError(name, '-1', `Value must not be -1 as retention.${unit} value is set as ${whole}.`);
     if (local > whole)
       throw new ConfigError(name, `${local}`, `Value must not be more than retention.${unit} property value: ${whole}`);
+  }
+}
+
+/** @throws ConfigError if `remote.copy.lag.*` exceeds the local retention (KIP-1241). */
+function checkCopyLag(values: ConfigValues<TopicConfigValues>): void {
+  for (const unit of UNITS) {
+    const name = `remote.copy.lag.${unit}` as const;
+    const isSame = values.get(`local.retention.${unit}`) === SAME_AS_WHOLE_LOG;
+    const local = values.raw(isSame ? `retention.${unit}` : `local.retention.${unit}`) as bigint;
+    const lag = values.raw(name) as bigint;
+    if (local >= 0n && lag > local)
+      throw new ConfigError(
+        name,
+        `${lag}`,
+        `Value must not exceed local.retention.${unit} (effective value: ${local})`,
+      );
   }
 }
 

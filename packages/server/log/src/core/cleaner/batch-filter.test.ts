@@ -29,7 +29,7 @@ interface Given {
   readonly aborted?: readonly AbortedTxn[];
   readonly lastRecords?: readonly LastRecord[];
   readonly firstDirtyOffset?: number;
-  readonly upperBoundOffset?: number;
+  readonly highWatermark?: number;
 }
 
 function filterOf(given: Given) {
@@ -45,7 +45,8 @@ function filterOf(given: Given) {
     nowMs: given.nowMs ?? NOW_MS,
     firstDirtyOffset: given.firstDirtyOffset ?? 0,
     firstDirtyPosition: 0,
-    upperBoundOffset: given.upperBoundOffset ?? 2000,
+    upperBoundOffset: 2000,
+    highWatermark: given.highWatermark ?? 2000,
     segments: [],
     laterSegments: [],
     abortedTransactions: given.aborted ?? [],
@@ -184,10 +185,10 @@ test('keeps an empty batch if it is the last one of an active producer or of the
   assert.deepEqual(describeBatch(again.filter(new RecordBatch(emptied))), describeBatch(emptied));
   assert.equal(filterOf({}).filter.filter(new RecordBatch(emptied)), null);
   assert.deepEqual(
-    describeBatch(filterOf({ map: { a: 500 }, upperBoundOffset: 11 }).filter.filter(batch)),
+    describeBatch(filterOf({ map: { a: 500 }, highWatermark: 11 }).filter.filter(batch)),
     describeBatch(emptied),
   );
-  assert.equal(filterOf({ map: { a: 500 }, upperBoundOffset: 12 }).filter.filter(batch), null);
+  assert.equal(filterOf({ map: { a: 500 }, highWatermark: 12 }).filter.filter(batch), null);
 });
 
 test('removes aborted data, but keeps its marker in the same cleaning', () => {
@@ -251,7 +252,7 @@ const messageV1 = (offset: number, key: string, value: string | null): Buffer =>
   legacyMessage({ magic: 1, offset, key, value, timestamp: 7 });
 
 test('converts retained messages of older formats to batches', () => {
-  const { filter } = filterOf({ map: { a: 500 }, upperBoundOffset: 21 });
+  const { filter } = filterOf({ map: { a: 500 }, highWatermark: 21 });
   const left = filter.filterLegacy(messageV1(20, 'b', 'x'))!;
   assert.deepEqual(describeBatch(left), { offsets: [20, 20], horizonMs: null, records: [`20 ${7 - NOW_MS} b x`] });
   assert.equal(filter.filterLegacy(messageV1(19, 'a', 'x')), null);

@@ -12,8 +12,8 @@
  *   delete horizon.
  * - A transaction marker is retained if the cleaning has seen data of its transaction. Otherwise it is retained until
  *   its delete horizon.
- * - A batch without retained records is dropped. But the last batch of an active producer, and the last batch of the
- *   cleaning, are kept as empty batches.
+ * - A batch without retained records is dropped. But the last batch of an active producer, and the last batch before
+ *   the high watermark, are kept as empty batches. Without the latter, a consumer could not reach the end of the log.
  *
  * The delete horizon is `delete.retention.ms` after the first cleaning that found a tombstone, or a marker without
  * data. It is stored in the batch.
@@ -54,8 +54,9 @@ export class BatchFilter {
   readonly #lastRecords: ReadonlyMap<number, LastRecord>;
   readonly #nowMs: number;
   readonly #newHorizonMs: number;
-  readonly #upperBoundOffset: number;
+  readonly #highWatermark: number;
   readonly #batchBytes: number;
+  readonly #maxRecordBytes: number;
 
   constructor(task: CleaningTask, map: OffsetMap, transactions: CleanedTransactions, stats: CleanerStats) {
     this.#firstDirtyOffset = task.firstDirtyOffset;
@@ -65,8 +66,9 @@ export class BatchFilter {
     this.#lastRecords = new Map(task.lastRecords.map((last) => [last.producerId, last]));
     this.#nowMs = task.nowMs;
     this.#newHorizonMs = Math.min(task.nowMs + task.config.deleteRetentionMs, Number.MAX_SAFE_INTEGER);
-    this.#upperBoundOffset = task.upperBoundOffset;
+    this.#highWatermark = task.highWatermark;
     this.#batchBytes = task.limits.batchBytes;
+    this.#maxRecordBytes = task.config.maxRecordBytes;
   }
 
   /**
@@ -104,7 +106,7 @@ export class BatchFilter {
     this.#stats.recordsRead += messages.length;
     const retained = messages.filter((message) => this.#retainsLegacy(message));
     this.#stats.recordsWritten += retained.length;
-    if (retained.length === 0) return lastOffset + 1 === this.#upperBoundOffset ? emptyBatchAt(lastOffset) : null;
+    if (retained.length === 0) return lastOffset + 1 === this.#highWatermark ? emptyBatchAt(lastOffset) : null;
     const hasTombstones = retained.some(({ value }) => value === null);
     const compression = compressionTypeOf(bytes[LEGACY_ATTRIBUTES]! & COMPRESSION_MASK);
     return upgradeMessages(retained, compression, hasTombstones ? this.#newHorizonMs : null);
@@ -114,7 +116,7 @@ export class BatchFilter {
    * Handles a batch of which no record is retained. Returns an empty batch to keep in its place, or null to drop it.
    */
   #withoutRecords(batch: RecordBatch): Uint8Array | null {
-    const mustStay = this.#isLastOfProducer(batch) || batch.nextOffset === this.#upperBoundOffset;
+    const mustStay = this.#isLastOfProducer(batch) || batch.nextOffset === this.#highWatermark;
     return mustStay ? emptyBatch(batch) : null;
   }
 
@@ -134,7 +136,7 @@ export class BatchFilter {
   #retain(batch: RecordBatch): Retained {
     const horizonMs = batch.deleteHorizonMs;
     const retainsTombstones = horizonMs === null || this.#nowMs < horizonMs;
-    const records = new RecordKeys(batch, this.#batchBytes);
+    const records = new RecordKeys(batch, this.#batchBytes, this.#maxRecordBytes);
     const indexes: number[] = [];
     let hasTombstones = false;
     let count = 0;

@@ -50,6 +50,7 @@ export class CleaningPlan {
       config: log.config,
       firstDirtyOffset,
       upperBoundOffset,
+      highWatermark: state.highWatermark,
       firstDirtyPosition: firstDirty?.scanFrom(firstDirtyOffset).end ?? 0,
       segments: segments.map(describe),
       laterSegments: state.segments

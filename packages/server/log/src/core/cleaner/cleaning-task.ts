@@ -47,6 +47,7 @@ export interface CleaningTask {
   readonly firstDirtyPosition: number;
   /** Base offset of the first segment that must not be cleaned. */
   readonly upperBoundOffset: number;
+  readonly highWatermark: number;
   /** All segments below `upperBoundOffset`, oldest first. */
   readonly segments: readonly SegmentToClean[];
   /**

@@ -30,15 +30,21 @@ export class MapBuilder {
   readonly #stats: CleanerStats;
   readonly #firstDirtyOffset: number;
   readonly #batchBytes: number;
+  readonly #maxRecordBytes: number;
   readonly #transactions: CleanedTransactions;
   /** The producers whose transactional records are in the map, and whose marker has not been read yet. */
   readonly #unconfirmed = new Set<number>();
 
-  constructor({ firstDirtyOffset, abortedTransactions, limits }: CleaningTask, map: OffsetMap, stats: CleanerStats) {
+  constructor(
+    { firstDirtyOffset, abortedTransactions, limits, config }: CleaningTask,
+    map: OffsetMap,
+    stats: CleanerStats,
+  ) {
     this.#map = map;
     this.#stats = stats;
     this.#firstDirtyOffset = firstDirtyOffset;
     this.#batchBytes = limits.batchBytes;
+    this.#maxRecordBytes = config.maxRecordBytes;
     // Leave out transactions that ended before the dirty section. Their markers are never read, so they would be
     // treated as open.
     this.#transactions = new CleanedTransactions(
@@ -97,7 +103,7 @@ export class MapBuilder {
       this.#stats.mapRecordsRead += batch.recordCount;
     } else if (lastOffset >= this.#firstDirtyOffset) {
       if (batch.isTransactional && batch.recordCount > 0) this.#unconfirmed.add(batch.producerId);
-      const records = new RecordKeys(batch, this.#batchBytes);
+      const records = new RecordKeys(batch, this.#batchBytes, this.#maxRecordBytes);
       while (!this.isFull && records.next()) this.#put(records.key, records.offset);
     }
     return lastOffset;

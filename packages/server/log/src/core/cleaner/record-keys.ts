@@ -6,7 +6,7 @@
  * For the layout of a record, see `record.ts` in the records package.
  */
 import { CorruptDataError } from '@skarab/base';
-import { decompress, type RecordBatch } from '@skarab/records';
+import { decompress, type RecordBatch, RecordTooLargeError, recordSizeLimit } from '@skarab/records';
 
 export class RecordKeys {
   /**
@@ -18,6 +18,7 @@ export class RecordKeys {
   hasValue = false;
   readonly #bytes: Uint8Array;
   readonly #baseOffset: number;
+  readonly #sizeLimit: number;
   #left: number;
   #position = 0;
 
@@ -26,7 +27,8 @@ export class RecordKeys {
    *
    * @throws CorruptDataError if the batch is malformed, or decompresses to more than `maxBytes`.
    */
-  constructor(batch: RecordBatch, maxBytes?: number) {
+  constructor(batch: RecordBatch, maxBytes?: number, maxRecordBytes?: number) {
+    this.#sizeLimit = recordSizeLimit(batch, maxRecordBytes);
     this.#left = batch.recordCount;
     this.#baseOffset = batch.baseOffset;
     this.#bytes = this.#left === 0 ? batch.recordBytes : decompress(batch.compressionType, batch.recordBytes, maxBytes);
@@ -37,12 +39,14 @@ export class RecordKeys {
    * Advances to the next record; returns false if there is none.
    *
    * @throws CorruptDataError
+   * @throws RecordTooLargeError
    */
   next(): boolean {
     if (this.#left === 0) return false;
     const size = this.#varint();
     const end = this.#position + size;
     if (size < 0 || end > this.#bytes.length) throw this.#corrupt(`invalid record size ${size}`);
+    if (size > this.#sizeLimit) throw new RecordTooLargeError(size, this.#sizeLimit);
     this.#position++;
     this.#skipVarlong();
     this.offset = this.#baseOffset + this.#varint();

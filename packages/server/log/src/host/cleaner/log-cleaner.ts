@@ -61,7 +61,8 @@ export class LogCleaner {
   readonly #checkpoints: CleanerCheckpoints;
   readonly #states = new CleaningStates();
   /** Logs that could not be cleaned. */
-  readonly #uncleanable = new Set<PartitionLog>();
+  /** The logs whose cleaning has failed, each with its record size limit of that time. A higher limit is retried. */
+  readonly #uncleanable = new Map<PartitionLog, number>();
   readonly #running = new Set<Promise<unknown>>();
   #settings: CleanerSettings;
   #timer: Timer | null = null;
@@ -171,7 +172,7 @@ export class LogCleaner {
 
   /** Returns the logs whose cleaning has failed. */
   uncleanableLogs(): PartitionLog[] {
-    return [...this.#uncleanable].filter((log) => !log.state.isClosed);
+    return [...this.#uncleanable.keys()].filter((log) => !log.state.isClosed);
   }
 
   /**
@@ -252,7 +253,8 @@ export class LogCleaner {
   async #assessAll(): Promise<LogToClean | null> {
     const nowMs = this.#owner.clock.nowMs();
     const candidates: LogToClean[] = [];
-    for (const log of this.#uncleanable) if (log.state.isClosed) this.#uncleanable.delete(log);
+    for (const [log, maxRecordBytes] of this.#uncleanable)
+      if (log.state.isClosed || log.config.maxRecordBytes > maxRecordBytes) this.#uncleanable.delete(log);
     await this.#forEachFree((log) => {
       const candidate = assessLog(log, this.#checkpoints.get(log), nowMs);
       if (candidate.isCheckpointInvalid) this.#correctCheckpoint(candidate);
@@ -376,7 +378,7 @@ export class LogCleaner {
       this.#owner.onStorageError(log.logDir, error);
       return;
     }
-    this.#uncleanable.add(log);
+    this.#uncleanable.set(log, (plan?.task ?? log).config.maxRecordBytes);
     this.#owner.logger.error(
       { log: log.name, error: String(error) },
       'log cleaning failed, marking the log as uncleanable',

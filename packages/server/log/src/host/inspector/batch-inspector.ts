@@ -82,6 +82,7 @@ export class BatchInspector {
    * Errors that `find` throws are passed on.
    *
    * @throws CorruptDataError if the batch is damaged.
+   * @throws RecordTooLargeError
    */
   async locate<Found extends TimestampAndOffset | number | null>(
     find: (fromOffset: number) => Found,
@@ -89,8 +90,8 @@ export class BatchInspector {
     for (let fromOffset = 0; ; ) {
       const found = find(fromOffset);
       if (found === null || typeof found === 'number' || found.within === undefined) return found;
-      const { batch, matches } = found.within;
-      const record = await this.#limit.run(() => findRecord(batch, matches, this.pause));
+      const { batch, matches, maxRecordBytes } = found.within;
+      const record = await this.#limit.run(() => findRecord(batch, matches, this.pause, maxRecordBytes));
       if (record !== null)
         return { timestamp: record.timestamp, offset: record.offset, leaderEpoch: found.leaderEpoch };
       fromOffset = batch.nextOffset;
