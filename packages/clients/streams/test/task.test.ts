@@ -186,6 +186,21 @@ test('responds to the subscribers of a hot foreign key page by page, and commits
   assert.equal(responseCount(), 2000);
 });
 
+test('fires a stream-time timer once for a record with the largest timestamp (CVE-2026-111496)', () => {
+  const timers = [{ every: 10, by: 'stream-time', run: () => [{ key: 'k', value: 'fired' }] }] as const;
+  const host = new Host(
+    built((app) =>
+      app
+        .stream(a)
+        .process({}, () => {}, { timers })
+        .to(out),
+    ),
+  );
+  host.add('a', ['k', 'x', Number.MAX_SAFE_INTEGER]);
+  // The stream time follows such a record only if the clock agrees with it.
+  assert.deepEqual([host.run(Number.MAX_SAFE_INTEGER), host.run(Number.MAX_SAFE_INTEGER)], [['fired'], []]);
+});
+
 test('takes the results of a timer page by page, before the next timer and the next record', () => {
   const host = new Host(
     built((app) => {

@@ -114,7 +114,8 @@ export function parseRequest(command: string, args: Arguments): RaftRequest | nu
         position: BigInt(args.number('position', 0)),
         replicaDirectoryId: directoryOf(args.number('id')),
       });
-      const topics = [{ name: topicName, partitions: [partition] }];
+      const partitions = Array.from({ length: args.number('partitions', 1) }, () => partition);
+      const topics = Array.from({ length: args.number('topics', 1) }, () => ({ name: topicName, partitions }));
       const message = newFetchSnapshotRequest({ clusterId, replicaId: args.number('id'), maxBytes: 64, topics });
       return { apiKey: ApiKey.FETCH_SNAPSHOT, message };
     }

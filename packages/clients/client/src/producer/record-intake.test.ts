@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import { resolveSettings } from '@skarab/config/settings';
 import type { ClusterClient } from '@skarab/connections';
 import { ErrorCode } from '@skarab/protocol';
+import { BatchMemory } from '../core/producer/batch-memory.ts';
+import type { ProducerBatch } from '../core/producer/producer-batch.ts';
 import type { Sender } from '../core/producer/sender.ts';
 import { connectionSettings } from '../settings/connection-settings.ts';
 import { producerConfig } from './producer-config.ts';
@@ -49,4 +51,15 @@ test('appends a long line of records in linear time', () => {
   assert.equal(intake.waitingBytes, 0);
   // It takes a tenth of a second, and more than ten seconds if each record moves all others.
   assert.ok(process.cpuUsage(before).user < 5e6);
+});
+
+test('reuses no buffer that a request in flight may still read (CVE-2026-35554)', (t) => {
+  const release = t.mock.method(BatchMemory.prototype, 'release');
+  const { intake } = intakeOf(() => 1);
+  const batchAfter = (attempts: number) => ({ attempts, countedBytes: 0, memory: Buffer.alloc(1) }) as ProducerBatch;
+  intake.release(batchAfter(1), false);
+  intake.release(batchAfter(2), true);
+  assert.equal(release.mock.callCount(), 0);
+  intake.release(batchAfter(1), true);
+  assert.equal(release.mock.callCount(), 1);
 });

@@ -38,3 +38,10 @@ test('signed tokens need an issuer and an audience, unless each is waived as in 
   for (const prefix of ['', 'listener.name.plaintext.', PREFIX])
     start({ ...issuer, [`${prefix}sasl.oauthbearer.allow.unverified.audience`]: 'true' });
 });
+
+test('the validator of signed tokens does not start without keys (CVE-2026-110985)', () => {
+  const expected = { 'sasl.oauthbearer.expected.issuer': 'i', 'sasl.oauthbearer.expected.audience': 'a' };
+  assert.throws(() => start({ ...expected, 'sasl.oauthbearer.jwks.endpoint.url': '' }), /jwks.endpoint.url.* required/);
+  const unverifying = 'org.apache.kafka.common.security.oauthbearer.ClientJwtValidator';
+  assert.throws(() => start({ ...expected, 'sasl.oauthbearer.jwt.validator.class': unverifying }), /validator.class/);
+});

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
+import { createHmac } from 'node:crypto';
 import { test } from 'node:test';
-import { seededRandom } from '@skarab/base';
+import { crypto, seededRandom } from '@skarab/base';
 import { saltPassword } from '../../host/salt-password.ts';
 import { scramClient } from '../../host/scram-client.ts';
 import type { SaslExchange, SaslResult } from '../../sasl-mechanism.ts';
@@ -88,6 +89,29 @@ test('fails with the default message for a wrong password, an unknown user and m
     '',
   ])
     assert.deepEqual(evaluate(exchange(SCRAM_SHA_256, user), first), { state: 'failed' }, first);
+});
+
+test('rejects a valid proof with a nonce that the server has not sent (CVE-2024-56128)', async () => {
+  const user = await account(SCRAM_SHA_256, 'pencil');
+  const salted = await saltPassword(SCRAM_SHA_256, 'pencil', user.credential.salt, 4096);
+  const hmac = (key: Uint8Array, text: string) => createHmac('sha256', key).update(text).digest();
+  const finishWith = (nonce: string): string => {
+    const server = exchange(SCRAM_SHA_256, user);
+    evaluate(server, RFC.clientFirst);
+    const final = `c=biws,r=${nonce}`;
+    const signature = hmac(user.credential.storedKey, `${RFC.clientFirst.slice(3)},${RFC.serverFirst},${final}`);
+    const proof = Buffer.from(hmac(salted, 'Client Key').map((byte, at) => byte ^ signature[at]!));
+    return evaluate(server, `${final},p=${proof.toString('base64')}`).state;
+  };
+  const sent = `rOprNGfwEbeRWgbNEkqO${RFC.nonce}`;
+  assert.deepEqual([sent, `${sent}x`, 'other'].map(finishWith), ['complete', 'failed', 'failed']);
+});
+
+test('compares the proof in constant time (CVE-2021-38153)', async (t) => {
+  const server = exchange(SCRAM_SHA_256, await account(SCRAM_SHA_256, 'pencil'));
+  evaluate(server, RFC.clientFirst);
+  t.mock.method(crypto(), 'timingSafeEqual', () => false);
+  assert.equal(evaluate(server, RFC.clientFinal).state, 'failed');
 });
 
 test('rejects the authorization ID of another user', async () => {

@@ -92,6 +92,17 @@ test('checks the audience, the issuer and the claims of a signed token', async (
     assert.equal('user' in (await byEmail(await provider.token({ email: 'a@b', email_verified }))), email_verified);
 });
 
+test('rejects a token without a signature, or with that of another key (CVE-2026-33557)', async (t) => {
+  const [provider, forger] = [new Provider(t), new Provider(t)];
+  await Promise.all([provider.rotate('key'), forger.rotate('key')]);
+  const check = checkOf(provider, 60_000);
+  const valid = await provider.token({});
+  assert.equal('user' in (await check(valid)), true);
+  const unsigned = `${Buffer.from('{"alg":"none","kid":"key"}').toString('base64url')}.${valid.split('.')[1]}.`;
+  for (const token of [unsigned, await forger.token({})])
+    assert.deepEqual(await check(token), { status: 'invalid_token' });
+});
+
 test('logs rejected tokens at most every ten seconds, and little of what they contain', async (t) => {
   const lines: object[] = [];
   const logger = { ...silentLogger, warn: (fields: object) => void lines.push(fields) };
