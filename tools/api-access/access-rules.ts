@@ -225,6 +225,7 @@ const groups: readonly AccessRule[] = [
     clientTags: [],
   })),
   rule(ApiKey.STREAMS_GROUP_DESCRIBE, [['DESCRIBE GROUP']], { groupIds: ['none'] }),
+  rule(ApiKey.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, [['READ GROUP']], { groupId: 'g', memberId: 'm' }),
 ];
 
 const shareTopic = ({ topicId }: RequestPlace) => ({ topicId, partitions: [] });

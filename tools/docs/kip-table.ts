@@ -109,7 +109,7 @@ export const kipTable: readonly KipRow[] = [
   [1043, 'GROUP_ID_NOT_FOUND for unknown groups', 'served', ''],
   [1057, 'Remote log metadata in kafka-dump-log.sh', 'served', ''],
   [1066, 'Cordoned log directories', 'served', ''],
-  [1071, 'Streams groups', 'served', 'as in 4.3.1: without static members, warm-up tasks and source patterns'],
+  [1071, 'Streams groups', 'served', 'as in Kafka: without warm-up tasks, source patterns and topology updates'],
   [1073, 'Fenced brokers in DescribeCluster', 'served', ''],
   [1075, 'Delayed remote ListOffsets', 'served', ''],
   [1152, 'ListTransactions by pattern', 'served', ''],
@@ -122,4 +122,6 @@ export const kipTable: readonly KipRow[] = [
   [1263, 'Intervals between assignments', 'served', ''],
   [1276, 'CIDR ranges in ACLs', 'served', ''],
   [1312, 'Unregistering controllers', 'served', ''],
+  [1331, 'Topology descriptions of streams groups', 'served', 'kept in memory; other plugins cannot be loaded'],
+  [1357, 'Assignors of streams groups', 'served', 'only sticky; other assignors cannot be loaded'],
 ];

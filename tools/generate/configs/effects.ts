@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { inertReason, refusedReason } from '@skarab/config';
+import { inertGroupReason, inertReason, refusedReason } from '@skarab/config';
 import {
   brokerDocumentation,
   clientMetricsDocumentation,
@@ -46,7 +46,7 @@ function problems(): string[] {
   const expected = new Set([
     ...Object.keys(brokerDocumentation).filter(hasOwnEffect),
     ...Object.keys(topicDocumentation),
-    ...Object.keys(groupDocumentation),
+    ...Object.keys(groupDocumentation).filter((name) => inertGroupReason(name) === undefined),
     ...Object.keys(clientMetricsDocumentation),
   ]);
   const missing = [...expected].filter((name) => !tests.has(name)).map((name) => `${name} has no test in effects.txt`);

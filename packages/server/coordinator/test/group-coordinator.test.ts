@@ -32,6 +32,7 @@ import {
   newShareGroupHeartbeatRequest,
   newStreamsGroupDescribeRequest,
   newStreamsGroupHeartbeatRequest,
+  newStreamsGroupTopologyDescriptionUpdateRequest,
   newSyncGroupRequest,
   newTxnOffsetCommitRequest,
   Writer,
@@ -168,6 +169,7 @@ const apiKeys: Readonly<Record<GroupRequestKind, ApiKey>> = {
   syncGroup: ApiKey.SYNC_GROUP,
   heartbeat: ApiKey.HEARTBEAT,
   shareGroupHeartbeat: ApiKey.SHARE_GROUP_HEARTBEAT,
+  streamsDescriptionUpdate: ApiKey.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
   shareGroupDescribe: ApiKey.SHARE_GROUP_DESCRIBE,
   leaveGroup: ApiKey.LEAVE_GROUP,
   offsetCommit: ApiKey.OFFSET_COMMIT,
@@ -286,6 +288,8 @@ test('error responses can be encoded in every version, with null or empty fields
     heartbeat: (version) => errorResponse('heartbeat', newHeartbeatRequest(), error, version),
     shareGroupHeartbeat: (version) =>
       errorResponse('shareGroupHeartbeat', newShareGroupHeartbeatRequest(), error, version),
+    streamsDescriptionUpdate: (version) =>
+      errorResponse('streamsDescriptionUpdate', newStreamsGroupTopologyDescriptionUpdateRequest(), error, version),
     shareGroupDescribe: (version) =>
       errorResponse('shareGroupDescribe', newShareGroupDescribeRequest({ groupIds: ['g'] }), error, version),
     leaveGroup: (version) => errorResponse('leaveGroup', newLeaveGroupRequest(), error, version),

@@ -45,7 +45,7 @@ import { groupCoordinatorOptions, type OptionValue } from '../src/group/group-co
 import type { GroupCoordinatorConfig } from '../src/index.ts';
 import { GroupHost, type TestTopic } from './group-host.ts';
 import { describeAppend, describeResponse, expandMemberId, topicIdOf } from './group-text.ts';
-import { streamsBeatOf } from './streams-script.ts';
+import { descriptionUpdateOf, streamsBeatOf } from './streams-script.ts';
 
 class Arguments {
   readonly verb: string;
@@ -227,7 +227,17 @@ export class GroupScript {
         host.send('streamsGroupHeartbeat', streamsBeatOf(command, groupId), context);
         return;
       case 'describe-streams':
-        host.send('streamsGroupDescribe', newStreamsGroupDescribeRequest({ groupIds: [...command.words] }), context);
+        host.send(
+          'streamsGroupDescribe',
+          newStreamsGroupDescribeRequest({
+            groupIds: [...command.words],
+            includeTopologyDescription: command.named.has('description'),
+          }),
+          context,
+        );
+        break;
+      case 'push-description':
+        host.send('streamsDescriptionUpdate', descriptionUpdateOf(command, groupId), context);
         return;
       default:
         this.#offsetRequest(command, groupId, context);
@@ -399,6 +409,7 @@ const latest: Readonly<Record<string, number>> = {
   'txn-commit': 5,
   fetch: 10,
   beat: 1,
+  'streams-beat': 1,
   'describe-consumers': 1,
   describe: 6,
   list: 5,

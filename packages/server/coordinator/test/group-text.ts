@@ -115,6 +115,8 @@ function textOf(effect: RespondEffect): string {
       return effect.response.groups.map(describeConsumerGroupText).join('\n');
     case 'streamsGroupHeartbeat':
       return streamsBeatText(effect.response);
+    case 'streamsDescriptionUpdate':
+      return `${errorName(effect.response.errorCode)} '${effect.response.errorMessage}'`;
     case 'streamsGroupDescribe':
       return effect.response.groups.map(describeStreamsGroupText).join('\n');
     case 'deleteGroups':

@@ -17,6 +17,7 @@ import {
   newStreamsGroupHeartbeatRequestTaskIds,
   type StreamsGroupHeartbeatResponseTaskIds as TaskIds,
 } from '@skarab/protocol';
+import type { TaskOffset } from '@skarab/protocol/streams';
 import { GroupHost } from './group-host.ts';
 import { topicIdOf } from './group-text.ts';
 import { streamsTopologyOf } from './streams-script.ts';
@@ -39,6 +40,7 @@ interface Client {
   readonly memberId: string;
   readonly topology: string;
   readonly hasEndpoint: boolean;
+  readonly instanceId: string | null;
   epoch: number;
   endpointEpoch: number;
   active: readonly TaskIds[];
@@ -63,6 +65,7 @@ export class StreamsWorld {
         offsetsRetentionMinutes: 1,
         offsetsRetentionCheckIntervalMs: 30_000,
         streamsMaxSize: 6,
+        streamsRequiredTags: seed % 3 === 0 ? ['zone', 'rack'] : [],
         streamsNumStandbyReplicas: this.random.int(3),
         streamsInitialRebalanceDelayMs: this.random.int(3) * 1000,
         streamsAssignmentIntervalMs: this.random.int(3) * 1000,
@@ -102,6 +105,7 @@ export class StreamsWorld {
       memberId: randomUuid(this.random.bytes),
       topology,
       hasEndpoint: this.random.int(2) === 0,
+      instanceId: this.#pick([null, null, null, 'i1', 'i2', 'i3']),
       epoch: 0,
       endpointEpoch: 0,
       active: [],
@@ -118,8 +122,10 @@ export class StreamsWorld {
 
   #beat(client: Client): void {
     const { groupId, memberId, processId, topology, hasEndpoint, endpointEpoch } = client;
+    const { instanceId } = client;
     const dice = this.random.int(40);
-    const memberEpoch = dice === 0 ? -1 : Math.max(client.epoch - Number(dice === 1), 0);
+    const leaveEpoch = dice === 0 ? -1 : dice > 34 && instanceId !== null ? -2 : null;
+    const memberEpoch = leaveEpoch ?? Math.max(client.epoch - Number(dice === 1), 0);
     const isJoining = memberEpoch === 0;
     const hasTasks = isJoining || this.random.int(3) > 0;
     const owned = (tasks: readonly TaskIds[]) =>
@@ -131,7 +137,11 @@ export class StreamsWorld {
         groupId,
         memberId,
         memberEpoch,
+        instanceId,
         endpointInformationEpoch: endpointEpoch,
+        clientTags: isJoining && hasEndpoint ? [{ key: 'zone', value: processId }] : null,
+        taskOffsets: this.#offsets(),
+        taskEndOffsets: this.#offsets(),
         rebalanceTimeoutMs: isJoining ? 5000 + this.random.int(3) * 5000 : -1,
         topology: isJoining ? streamsTopologyOf(topology, this.random.int(20) === 0 ? 1 : 0) : null,
         activeTasks: hasTasks ? owned(client.active) : null,
@@ -146,15 +156,23 @@ export class StreamsWorld {
     );
 
     if (response.errorCode === ErrorCode.NONE) {
-      client.epoch = memberEpoch === -1 ? 0 : response.memberEpoch;
+      client.epoch = memberEpoch < 0 ? 0 : response.memberEpoch;
       client.endpointEpoch = response.endpointInformationEpoch;
       client.active = response.activeTasks ?? client.active;
       client.standby = response.standbyTasks ?? client.standby;
       if ((response.activeTasks ?? []).length > 0) this.assignedCount++;
     }
 
-    const isLost = response.errorCode !== ErrorCode.NONE || memberEpoch === -1;
+    const isLost = response.errorCode !== ErrorCode.NONE || memberEpoch < 0;
     if (isLost) Object.assign(client, { epoch: 0, active: [], standby: [] });
+  }
+
+  /** Sometimes returns offsets, rarely with a duplicate. */
+  #offsets(): TaskOffset[] | null {
+    if (this.random.int(4) > 0) return null;
+    const partitions = [2, 0, 1, 7].filter(() => this.random.int(2) === 0);
+    if (this.random.int(20) === 0) partitions.push(0);
+    return partitions.map((partition) => ({ subtopologyId: '0', partition, offset: BigInt(this.random.int(4)) }));
   }
 
   #commit(): void {

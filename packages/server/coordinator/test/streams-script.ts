@@ -19,6 +19,7 @@ import {
   type StreamsGroupHeartbeatRequestTaskIds,
   type StreamsGroupHeartbeatRequestTopicInfo,
   type StreamsGroupHeartbeatRequestTopology,
+  type StreamsGroupTopologyDescriptionUpdateRequest,
 } from '@skarab/protocol';
 
 /** Access to the named arguments of a command. */
@@ -61,8 +62,41 @@ export function streamsBeatOf(command: Named, groupId: string): StreamsGroupHear
     clientTags: isJoining
       ? listOf(command.optional('tags')).map((tag) => newStreamsGroupHeartbeatRequestKeyValue({ key: tag, value: 'x' }))
       : null,
+    taskOffsets: offsetsOf(command.optional('offsets')),
     shutdownApplication: command.text('shutdown', 'false') === 'true',
   });
+}
+
+/** `0:1@7` stands for the offset 7 of task 1 of subtopology 0. */
+function offsetsOf(text: string | null): StreamsGroupHeartbeatRequest['taskOffsets'] {
+  if (text === null) return null;
+  return listOf(text).map((word) => {
+    const [subtopologyId = '', partition, offset = ''] = word.split(/[:@]/);
+    return { subtopologyId, partition: Number(partition), offset: BigInt(offset) };
+  });
+}
+
+/** `nodes` and `global` list node types. Each node has every field, also those of other types. */
+export function descriptionUpdateOf(command: Named, groupId: string): StreamsGroupTopologyDescriptionUpdateRequest {
+  const nodesOf = (types: string | null) =>
+    listOf(types).map((type, index) => ({
+      name: `n${index}`,
+      nodeType: Number(type),
+      sourceTopics: ['t1', 't1'],
+      sinkTopic: 'out',
+      stores: ['s'],
+      successors: [`n${index + 1}`],
+    }));
+  const [source, processor] = nodesOf(command.optional('global'));
+  return {
+    groupId,
+    memberId: command.text('member', 'm'),
+    topologyEpoch: command.number('topology-epoch', 0),
+    topologyDescription: {
+      subtopologies: [{ subtopologyId: '0', nodes: nodesOf(command.text('nodes', '1+2+3')) }],
+      globalStores: source === undefined || processor === undefined ? [] : [{ source, processor }],
+    },
+  };
 }
 
 /** Parses a topology. */

@@ -30,6 +30,8 @@ export function describeStreamsRecord(record: StreamsGroupRecord): string {
     case 'streamsGroupMetadata': {
       const { epoch, metadataHash, validatedTopologyEpoch, lastAssignmentConfigs } = record.value;
       const configs = (lastAssignmentConfigs ?? []).map(({ key, value }) => `${key}=${value}`);
+      const { storedDescriptionTopologyEpoch: stored } = record.value;
+      if (stored !== -1) configs.push(`described ${stored}`);
       return `${what} epoch ${epoch} ${metadataHash} validated ${validatedTopologyEpoch} ${configs.join(' ')}`;
     }
     case 'streamsGroupTopology':
@@ -73,6 +75,7 @@ export function streamsBeatText({ response, topicsToCreate }: GroupResponse<'str
 
   return [
     head,
+    ...(response.topologyDescriptionRequired ? ['send the description'] : []),
     ...(status ?? []).map(({ statusCode, statusDetail }) => `status ${statusCode} '${statusDetail}'`),
     ...endpoints,
     ...topicsToCreate.map(
@@ -95,5 +98,7 @@ export function describeStreamsGroupText(group: GroupResponse<'streamsGroupDescr
     return `${it.memberId} epoch ${it.memberEpoch} topology ${it.topologyEpoch} process ${it.processId} has ${text(it.assignment)} target ${text(it.targetAssignment)}`;
   });
   const head = `${group.groupId} ${group.groupState} epoch ${group.groupEpoch}/${group.assignmentEpoch} topology ${group.topology?.epoch}`;
-  return [head, ...subtopologies, ...members].join('\n  ');
+  const { topologyDescriptionStatus: status, topologyDescription } = group;
+  const description = status === 0 ? [] : [`description ${status} ${JSON.stringify(topologyDescription)}`];
+  return [head, ...subtopologies, ...members, ...description].join('\n  ');
 }

@@ -3,7 +3,7 @@ export { BrokerConfig } from './broker/broker-config.ts';
 export { describeBroker, describeClusterDefaults } from './broker/describe-broker.ts';
 export { DynamicBrokerConfig } from './broker/dynamic-broker-config.ts';
 export type { Endpoint, SecurityProtocol } from './broker/endpoint.ts';
-export { inertReason } from './broker/inert-broker-configs.ts';
+export { inertGroupReason, inertReason } from './broker/inert-broker-configs.ts';
 
 export type { OpaAuthorizerSettings } from './broker/opa-authorizer-settings.ts';
 export { isBrokerConfig, otherBrokerConfigs } from './broker/parsed-broker-config.ts';

@@ -7,7 +7,11 @@
 
 const oauth = 'org.apache.kafka.common.security.oauthbearer';
 
+/** Makes the group coordinator keep the topology descriptions of streams groups in memory. */
+export const IN_MEMORY_DESCRIPTIONS = 'org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin';
+
 const knownClasses: ReadonlySet<string> = new Set([
+  IN_MEMORY_DESCRIPTIONS,
   'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder',
   `${oauth}.BrokerJwtValidator`,
   `${oauth}.ClientCredentialsJwtRetriever`,

@@ -47,6 +47,10 @@ export function createGroupConfigs(config: DynamicBrokerConfig, image: () => Met
         standbyCount: group.streamsNumStandbyReplicas,
         initialRebalanceDelayMs: group.streamsInitialRebalanceDelayMs,
         assignmentIntervalMs: group.streamsAssignmentIntervalMs,
+        taskOffsetIntervalMs: group.streamsTaskOffsetIntervalMs,
+        acceptableRecoveryLag: group.streamsAcceptableRecoveryLag,
+        requiredTags: group.streamsRackAwareAssignmentTags,
+        assignorName: group.streamsAssignorName,
       };
     },
   };

@@ -115,7 +115,7 @@ export class GroupCoordinatorHost {
   }
 
   /** The groups and committed offsets of this broker, for metrics. */
-  get view(): Pick<GroupCoordinator, 'groups' | 'committedOffsets'> {
+  get view(): Pick<GroupCoordinator, 'groups' | 'committedOffsets' | 'descriptionCounts'> {
     return this.#groups;
   }
 

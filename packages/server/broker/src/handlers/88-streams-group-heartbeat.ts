@@ -1,6 +1,8 @@
 /**
- * StreamsGroupHeartbeat (88), version 0: lets a member join, stay in or leave a streams group, and returns its tasks
+ * StreamsGroupHeartbeat (88), versions 0-1: lets a member join, stay in or leave a streams group, and returns its tasks
  * (KIP-1071). Creates missing internal topics of the topology.
+ *
+ * v1 can ask for the topology description (KIP-1331), and reports missing client tags.
  *
  * Fails with UNSUPPORTED_VERSION if streams.version is 0, or if group.coordinator.rebalance.protocols excludes the
  * protocol.

@@ -1,5 +1,8 @@
 /**
- * StreamsGroupDescribe (89), version 0: returns the epochs, topology, state and members of streams groups (KIP-1071).
+ * StreamsGroupDescribe (89), versions 0-1: returns the epochs, topology, state and members of streams groups
+ * (KIP-1071).
+ *
+ * v1 the topology description (KIP-1331) and the name of the assignor (KIP-1357).
  *
  * Fails with UNSUPPORTED_VERSION if streams.version is 0, or if group.coordinator.rebalance.protocols excludes the
  * protocol.

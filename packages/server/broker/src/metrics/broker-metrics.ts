@@ -10,6 +10,7 @@ import type { MetadataCache } from '../metadata/metadata-cache.ts';
 import type { BrokerCoordinators } from '../node/broker-coordinators.ts';
 import type { BrokerReplication } from '../node/broker-replication.ts';
 import type { ReplicaSet } from '../replica/replica-set.ts';
+import { addDescriptionMetrics } from './description-metrics.ts';
 import { addGroupMetrics } from './group-metrics.ts';
 import { addLoadTimes } from './load-time-metrics.ts';
 import { addLogMetrics } from './log-metrics.ts';
@@ -48,6 +49,7 @@ export function addBrokerMetrics(metrics: MetricsRegistry, deps: BrokerMetricsDe
   addReplicationQuotas(metrics, () => replication.quotas, clock);
   addLogMetrics(metrics, logs, clock);
   addGroupMetrics(metrics, { groups: coordinators.groups.view, endOffsets: coordinators.endOffsets, clock });
+  addDescriptionMetrics(metrics, coordinators.groups.view);
   addLoadTimes(metrics, 'group', coordinators.groups.driver, clock);
   addLoadTimes(metrics, 'transaction', coordinators.transactions.driver, clock);
   addRequestPathMetrics(metrics, deps);

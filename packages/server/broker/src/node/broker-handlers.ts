@@ -84,6 +84,7 @@ import { streamsGroupDescribeHandler } from '../handlers/89-streams-group-descri
 import { describeShareGroupOffsetsHandler } from '../handlers/90-describe-share-group-offsets.ts';
 import { alterShareGroupOffsetsHandler } from '../handlers/91-alter-share-group-offsets.ts';
 import { deleteShareGroupOffsetsHandler } from '../handlers/92-delete-share-group-offsets.ts';
+import { streamsDescriptionUpdateHandler } from '../handlers/93-streams-group-topology-description-update.ts';
 import { unregisterControllerHandler } from '../handlers/94-unregister-controller.ts';
 import { cacheTopicsView } from '../metadata/cache-topics-view.ts';
 import { featureVersions } from '../metadata/feature-versions.ts';
@@ -226,6 +227,7 @@ export function brokerHandlers(deps: BrokerHandlerDependencies): AnyApiHandler[]
         createGroupConfigs(config, () => metadata.image).streams(groupId).heartbeatIntervalMs,
     }),
     streamsGroupDescribeHandler(groups, isStreamsProtocolEnabled),
+    streamsDescriptionUpdateHandler(groups, isStreamsProtocolEnabled),
     ...(clientMetrics === undefined
       ? []
       : [getTelemetrySubscriptionsHandler(clientMetrics, deps.random), pushTelemetryHandler(clientMetrics)]),

@@ -23,6 +23,7 @@ import {
   newStreamsGroupHeartbeatRequestTaskIds,
   newStreamsGroupHeartbeatRequestTopicInfo,
   newStreamsGroupHeartbeatRequestTopology,
+  newStreamsGroupTopologyDescriptionUpdateRequest,
   type StreamsGroupHeartbeatRequest,
   type StreamsGroupHeartbeatRequestSubtopology,
   type StreamsGroupHeartbeatResponse,
@@ -81,7 +82,7 @@ async function invalid(r: Recorder): Promise<void> {
   const wrong: Readonly<Record<string, Partial<StreamsGroupHeartbeatRequest>>> = {
     'a heartbeat without a group': { groupId: '' },
     'a heartbeat without a member': { memberId: ' ' },
-    'an instance id': { instanceId: 'one' },
+    'an empty instance id': { instanceId: '' },
     'an empty rack': { rackId: '' },
     'joining without a rebalance timeout': { rebalanceTimeoutMs: -1 },
     'joining with tasks': { activeTasks: tasks },
@@ -157,6 +158,27 @@ async function internalTopics(r: Recorder): Promise<void> {
   await r.call('its description', ApiKey.STREAMS_GROUP_DESCRIBE, 0, described);
 }
 
+async function staticMembers(r: Recorder): Promise<void> {
+  const groupId = 'streams-static';
+  await disableDelays(r, groupId);
+  const of = (memberId: string, memberEpoch = 0) => beat({ groupId, instanceId: 'one', memberId, memberEpoch });
+  await r.call('a static member', BEAT, 1, of('first'));
+  await r.call('its duplicate', BEAT, 1, of('second'));
+  await r.call('leaving until a restart', BEAT, 1, of('first', -2));
+  await r.call('its successor', BEAT, 1, of('second'));
+  await r.call('the predecessor', BEAT, 1, of('first', 2));
+  const taskOffsets = [{ subtopologyId: '0', partition: 1, offset: 7n }];
+  await r.call('reporting offsets', BEAT, 1, { ...of('second', 2), taskOffsets });
+
+  const update = newStreamsGroupTopologyDescriptionUpdateRequest({ groupId, memberId: 'second' });
+  await r.call('a topology description without a plugin', ApiKey.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, 0, update);
+  const groupIds = [groupId, 'streams-nobody'];
+  const described = newStreamsGroupDescribeRequest({ groupIds, includeTopologyDescription: true });
+  await r.call('a description with the assignor', ApiKey.STREAMS_GROUP_DESCRIBE, 1, described);
+  await r.call('a static member that leaves for good', BEAT, 1, of('second', -1));
+  await r.prepare(ApiKey.DELETE_GROUPS, 2, newDeleteGroupsRequest({ groupsNames: [groupId] }), () => true);
+}
+
 export const streamsGroupsScript: Script = {
   name: 'streams-groups',
   run: async (r) => {
@@ -167,5 +189,6 @@ export const streamsGroupsScript: Script = {
     await invalid(r);
     await life(r);
     await internalTopics(r);
+    await staticMembers(r);
   },
 };

@@ -36,6 +36,14 @@ interface StreamsGroupConfig {
   readonly initialRebalanceDelayMs: number;
   /** `streams.assignment.interval.ms`: the minimum time between two target assignments. */
   readonly assignmentIntervalMs: number;
+  /** `streams.task.offset.interval.ms`: how often members report the offsets of their state. */
+  readonly taskOffsetIntervalMs: number;
+  /** `streams.acceptable.recovery.lag`, in records. Only members use it. */
+  readonly acceptableRecoveryLag: number;
+  /** `streams.rack.aware.assignment.tags`: the client tags that each member should have. */
+  readonly requiredTags: readonly string[];
+  /** `streams.assignor.name` (KIP-1357) */
+  readonly assignorName: string;
 }
 
 /** Returns the current configuration of a group. */
@@ -64,6 +72,10 @@ export function brokerGroupConfigs(config: GroupCoordinatorConfig): GroupConfigs
     standbyCount: config.streamsNumStandbyReplicas,
     initialRebalanceDelayMs: config.streamsInitialRebalanceDelayMs,
     assignmentIntervalMs: config.streamsAssignmentIntervalMs,
+    taskOffsetIntervalMs: config.streamsTaskOffsetIntervalMs,
+    acceptableRecoveryLag: config.streamsAcceptableRecoveryLag,
+    requiredTags: config.streamsRequiredTags,
+    assignorName: 'sticky',
   };
   return { consumer: () => consumer, share: () => share, streams: () => streams };
 }

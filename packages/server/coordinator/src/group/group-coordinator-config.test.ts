@@ -30,6 +30,10 @@ const defaults = {
   streamsNumStandbyReplicas: 0,
   streamsInitialRebalanceDelayMs: 3000,
   streamsAssignmentIntervalMs: 1000,
+  streamsTaskOffsetIntervalMs: 60_000,
+  streamsAcceptableRecoveryLag: 10_000,
+  streamsRequiredTags: [],
+  streamsDescriptionPlugin: '',
 };
 
 test('options that are not set have their default values', () => {

@@ -40,6 +40,11 @@ export const groupCoordinatorOptions = {
   streamsNumStandbyReplicas: { name: 'group.streams.num.standby.replicas', default: 0 },
   streamsInitialRebalanceDelayMs: { name: 'group.streams.initial.rebalance.delay.ms', default: 3000 },
   streamsAssignmentIntervalMs: { name: 'group.streams.assignment.interval.ms', default: 1000 },
+  streamsTaskOffsetIntervalMs: { name: 'group.streams.task.offset.interval.ms', default: 60_000 },
+  streamsAcceptableRecoveryLag: { name: 'group.streams.acceptable.recovery.lag', default: 10_000 },
+  streamsRequiredTags: { name: 'group.streams.rack.aware.assignment.tags', default: [] as readonly string[] },
+  /** Any class name makes the coordinator keep topology descriptions. */
+  streamsDescriptionPlugin: { name: 'group.streams.topology.description.plugin.class', default: '' },
 };
 
 /** The configuration of the group coordinator. It does not change while the coordinator runs. */

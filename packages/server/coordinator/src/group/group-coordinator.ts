@@ -22,7 +22,7 @@ import type { DeletedTopic } from './offsets/delete-offsets.ts';
 import type { GroupRecord } from './records/group-record.ts';
 import { groupRecordSerde } from './records/group-record-serde.ts';
 import { Reply } from './reply.ts';
-import type { GroupRouter, Handler } from './router/call.ts';
+import type { DescriptionCounts, GroupRouter, Handler } from './router/call.ts';
 import { consumerGroupDescribe, consumerGroupHeartbeat } from './router/consumer-groups.ts';
 import { errorResponse } from './router/error-response.ts';
 import { deleteGroups, describeGroups, listGroups } from './router/groups.ts';
@@ -36,7 +36,7 @@ import {
   statesInitialized,
 } from './router/share-groups.ts';
 import { alterShareGroupOffsets, beginShareOffsetsDeletion, endShareOffsetsDeletion } from './router/share-offsets.ts';
-import { streamsGroupDescribe, streamsGroupHeartbeat } from './router/streams-groups.ts';
+import { streamsDescriptionUpdate, streamsGroupDescribe, streamsGroupHeartbeat } from './router/streams-groups.ts';
 import { txnOffsetCommit } from './router/txn-offset-commit.ts';
 import type { ShareStates, StatesToInitialize } from './share/heartbeat.ts';
 import type { AlteredOffsets, ForgottenTopics, OffsetsToDelete } from './share/offsets.ts';
@@ -121,10 +121,12 @@ const handlers: { [K in GroupRequestKind]: Handler<K> } = {
   shareGroupDescribe,
   streamsGroupHeartbeat,
   streamsGroupDescribe,
+  streamsDescriptionUpdate,
 };
 
 export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, GroupCoordinatorEffect> {
   protected override readonly runtime: CoordinatorRuntime<GroupShard, GroupRecord>;
+  readonly descriptionCounts: DescriptionCounts = { stored: 0, refused: 0, read: 0 };
   readonly #router: GroupRouter;
   readonly #partitionCount: number;
   #image: ClusterImage;
@@ -153,6 +155,7 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
       runtime: this.runtime,
       config,
       assignors,
+      descriptionCounts: this.descriptionCounts,
       partitionFor: (groupId) => this.partitionFor(groupId),
       initializeStates: (states) => this.emit({ type: 'initializeShareStates', states }),
     };

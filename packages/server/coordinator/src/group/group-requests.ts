@@ -69,6 +69,10 @@ interface GroupRequests {
     request: protocol.StreamsGroupDescribeRequest;
     response: protocol.StreamsGroupDescribeResponse;
   };
+  streamsDescriptionUpdate: {
+    request: protocol.StreamsGroupTopologyDescriptionUpdateRequest;
+    response: protocol.StreamsGroupTopologyDescriptionUpdateResponse;
+  };
   deleteGroups: { request: protocol.DeleteGroupsRequest; response: protocol.DeleteGroupsResponse };
 }
 

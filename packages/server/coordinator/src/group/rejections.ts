@@ -15,6 +15,31 @@ export function unknownMember(groupId: string, memberId: string): Rejection {
   return rejected(ErrorCode.UNKNOWN_MEMBER_ID, `Member ${memberId} is not a member of group ${groupId}.`);
 }
 
+export function unknownInstance(instanceId: string): Rejection {
+  return rejected(ErrorCode.UNKNOWN_MEMBER_ID, `Instance id ${instanceId} is unknown.`);
+}
+
+/** Rejects a member if its instance ID belongs to another member now. */
+export function checkNotFenced(
+  owner: { readonly memberId: string },
+  memberId: string,
+  instanceId: string,
+): Rejection | null {
+  if (owner.memberId === memberId) return null;
+  return rejected(
+    ErrorCode.FENCED_INSTANCE_ID,
+    `Static member ${memberId} with instance id ${instanceId} was fenced by member ${owner.memberId}.`,
+  );
+}
+
+/** Rejects a joining member whose instance ID belongs to a member that has not left. */
+export function unreleasedInstance(ownerId: string, memberId: string, instanceId: string): Rejection {
+  return rejected(
+    ErrorCode.UNRELEASED_INSTANCE_ID,
+    `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is owned by ${ownerId} member.`,
+  );
+}
+
 export function fullGroup(type: GroupType, maxSize: number): Rejection {
   return rejected(
     ErrorCode.GROUP_MAX_SIZE_REACHED,

@@ -473,10 +473,14 @@ public class GroupCoordinatorOracle {
                 service.consumerGroupDescribe(context, new ConsumerGroupDescribeRequestData(bytes, (short) 1).groupIds())
                     .thenApply(groups -> new ConsumerGroupDescribeResponseData().setGroups(groups)), 1);
             case "streamsGroupHeartbeat" -> respond(token,
-                service.streamsGroupHeartbeat(context, new StreamsGroupHeartbeatRequestData(bytes, (short) 0)).thenApply(result -> result.data()), 0);
-            case "streamsGroupDescribe" -> respond(token,
-                service.streamsGroupDescribe(context, new StreamsGroupDescribeRequestData(bytes, (short) 0).groupIds(), false)
-                    .thenApply(groups -> new StreamsGroupDescribeResponseData().setGroups(groups)), 0);
+                service.streamsGroupHeartbeat(context, new StreamsGroupHeartbeatRequestData(bytes, (short) 1)).thenApply(result -> result.data()), 1);
+            case "streamsGroupDescribe" -> {
+                StreamsGroupDescribeRequestData data = new StreamsGroupDescribeRequestData(bytes, (short) 1);
+                respond(token, service.streamsGroupDescribe(context, data.groupIds(), data.includeTopologyDescription())
+                    .thenApply(groups -> new StreamsGroupDescribeResponseData().setGroups(groups)), 1);
+            }
+            case "streamsDescriptionUpdate" -> respond(token, service.streamsGroupTopologyDescriptionUpdate(
+                context, new StreamsGroupTopologyDescriptionUpdateRequestData(bytes, (short) 0)), 0);
             case "listGroups" -> respond(token, service.listGroups(context, new ListGroupsRequestData(bytes, (short) 5)), 5);
             case "deleteGroups" -> respond(token,
                 service.deleteGroups(context, new DeleteGroupsRequestData(bytes, (short) 2).groupsNames(), BufferSupplier.NO_CACHING)

@@ -19,6 +19,7 @@ import {
   encodeShareGroupHeartbeatRequest,
   encodeStreamsGroupDescribeRequest,
   encodeStreamsGroupHeartbeatRequest,
+  encodeStreamsGroupTopologyDescriptionUpdateRequest,
   encodeSyncGroupRequest,
   encodeTxnOffsetCommitRequest,
   errorName,
@@ -37,7 +38,9 @@ export function commandOf(input: HostInput, { config }: GroupHost): string {
       const options = Object.entries(groupCoordinatorOptions).map(
         ([field, { name }]) => `${name}=${name === linger ? 0 : config[field as keyof typeof config]}`,
       );
-      return ['start', ...options].join(' ');
+      // With warm-up replicas, the JVM caches targets. A rejected duplicate of a static member corrupts that cache.
+      const set = options.filter((option) => !option.endsWith('='));
+      return ['start', ...set, 'group.streams.num.warmup.replicas=0'].join(' ');
     }
     case 'advance':
       return `advance ${input.ms}`;
@@ -117,9 +120,11 @@ function bytesOf(input: RequestInput): string {
     case 'consumerGroupDescribe':
       return hex((writer) => encodeConsumerGroupDescribeRequest(writer, input.request, 1));
     case 'streamsGroupHeartbeat':
-      return hex((writer) => encodeStreamsGroupHeartbeatRequest(writer, input.request, 0));
+      return hex((writer) => encodeStreamsGroupHeartbeatRequest(writer, input.request, 1));
     case 'streamsGroupDescribe':
-      return hex((writer) => encodeStreamsGroupDescribeRequest(writer, input.request, 0));
+      return hex((writer) => encodeStreamsGroupDescribeRequest(writer, input.request, 1));
+    case 'streamsDescriptionUpdate':
+      return hex((writer) => encodeStreamsGroupTopologyDescriptionUpdateRequest(writer, input.request, 0));
     case 'deleteGroups':
       return hex((writer) => encodeDeleteGroupsRequest(writer, input.request, 2));
   }

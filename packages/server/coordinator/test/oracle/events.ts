@@ -28,8 +28,9 @@ const forms: Readonly<Record<GroupRequestKind, readonly [apiKey: ApiKey, version
   shareGroupHeartbeat: [ApiKey.SHARE_GROUP_HEARTBEAT, 1],
   shareGroupDescribe: [ApiKey.SHARE_GROUP_DESCRIBE, 1],
   consumerGroupDescribe: [ApiKey.CONSUMER_GROUP_DESCRIBE, 1],
-  streamsGroupHeartbeat: [ApiKey.STREAMS_GROUP_HEARTBEAT, 0],
-  streamsGroupDescribe: [ApiKey.STREAMS_GROUP_DESCRIBE, 0],
+  streamsGroupHeartbeat: [ApiKey.STREAMS_GROUP_HEARTBEAT, 1],
+  streamsGroupDescribe: [ApiKey.STREAMS_GROUP_DESCRIBE, 1],
+  streamsDescriptionUpdate: [ApiKey.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, 0],
 };
 
 const sortedLists: ReadonlySet<string> = new Set([
@@ -138,7 +139,8 @@ export function eventsOfOracle(lines: readonly string[], kindOf: (token: number)
     if (what === 'respond') return responseText(Number(first), kindOf(Number(first)), bytes(second));
     return line;
   });
-  return events.sort();
+  // Intentional difference: the JVM marks a description as uncertain while its plugin stores it.
+  return events.filter((event) => !event.includes('storedDescriptionTopologyEpoch: -2')).sort();
 }
 
 /** Fails if we would encode a record of the JVM's differently. */

@@ -31,10 +31,10 @@ export class JavaHashMap<K, V> {
     this.#grow();
   }
 
-  /** Like `put`, but prepends a new key to its bucket. */
+  /** Like `put`, but prepends a new key to its bucket, and grows the table before the change instead of after it. */
   compute(key: K, value: V): void {
-    (this.#back.has(key) ? this.#back : this.#front).set(key, value);
     this.#grow();
+    (this.#back.has(key) ? this.#back : this.#front).set(key, value);
   }
 
   #grow(): void {

@@ -7,7 +7,7 @@
  */
 
 import { formatValue } from '../config-value.ts';
-import { brokerConfigDef, brokerQuotaConfigDef } from '../resource-defs.ts';
+import { brokerConfigDef, brokerQuotaConfigDef, groupConfigDef } from '../resource-defs.ts';
 import type { ParsedBrokerConfig } from './parsed-broker-config.ts';
 
 /** A configuration without effect. */
@@ -21,6 +21,7 @@ const purgatory = 'completed requests are removed from purgatory immediately';
 const classes = 'Java classes cannot be loaded';
 const kerberos = 'a Kerberos ticket is requested when it is needed';
 const providers = 'there are no Java security providers';
+const offload = 'Kafka does not use it either, and computes every assignment in the coordinator';
 const threads = 'the broker uses an event loop instead of thread pools';
 const windows = 'metrics are cumulative, or cover the last minute';
 
@@ -62,6 +63,11 @@ const table: readonly (readonly [string, string])[] = [
 
   ['metrics.', windows],
 
+  ['group.consumer.assignor.offload.enable', offload],
+  ['group.share.assignor.offload.enable', offload],
+  ['group.streams.assignor.offload.enable', offload],
+  ['group.streams.num.warmup.replicas', 'the coordinator assigns no warm-up tasks, and neither does Kafka’s'],
+
   ['early.start.listeners', 'the listeners of controllers start first, those of brokers once the ACLs are loaded'],
   ['group.coordinator.cached.buffer.max.bytes', 'the coordinator does not cache write buffers'],
   ['group.share.assignors', 'share groups have only the assignor simple'],
@@ -85,6 +91,12 @@ const prefixes = table.filter(([name]) => name.endsWith('.'));
 export function inertReason(name: string): string | undefined {
   const base = withoutListener(name);
   return exact.get(base) ?? prefixes.find(([prefix]) => base.startsWith(prefix))?.[1];
+}
+
+/** Like `inertReason`, for a group configuration. It has no effect if its default on the broker has none. */
+export function inertGroupReason(name: string): string | undefined {
+  const synonym = groupConfigDef.get(name)?.synonyms[0];
+  return synonym && inertReason(synonym.name);
 }
 
 export function inertWarning({ name, reason }: InertConfig): string {

@@ -17,3 +17,13 @@ export function require(condition: boolean, option: string, text: string): void 
 export function requireKnown(def: { has(name: string): boolean }, kind: string, names: Iterable<string>): void {
   for (const name of names) if (!def.has(name)) throw ruleError(name, `Unknown ${kind} config name: ${name}`);
 }
+
+/**
+ * Checks the text of a list of client tags, because parsing drops duplicates.
+ *
+ * @throws ConfigError
+ */
+export function requireDistinctTags(name: string, texts: ReadonlyMap<string, string>): void {
+  const tags = (texts.get(name) ?? '').split(',').map((tag) => tag.trim());
+  if (new Set(tags).size < tags.length) throw ruleError(name, `${name} must not contain duplicate tag keys.`);
+}

@@ -4,9 +4,11 @@
  *
  * Source: the constructors of GroupCoordinatorConfig, ShareGroupConfig and ShareCoordinatorConfig.
  */
+import { ConfigError } from '@skarab/base';
 import type { BrokerConfigValues } from '../generated/broker-configs.ts';
+import { IN_MEMORY_DESCRIPTIONS } from '../known-classes.ts';
 import type { ParsedBrokerConfig } from './parsed-broker-config.ts';
-import { ruleError } from './requirement.ts';
+import { requireDistinctTags, ruleError } from './requirement.ts';
 
 type NumberName = {
   [K in keyof BrokerConfigValues & string]: BrokerConfigValues[K] extends number ? K : never;
@@ -53,28 +55,38 @@ const shareRules: readonly Rule[] = [
   ['group.share.max.share.sessions', 'greater than or equal to', 'group.share.max.size'],
 ];
 
-const consumerAssignors: ReadonlySet<string> = new Set([
-  'uniform',
-  'range',
-  'org.apache.kafka.coordinator.group.assignor.UniformAssignor',
-  'org.apache.kafka.coordinator.group.assignor.RangeAssignor',
-]);
-const shareAssignors: ReadonlySet<string> = new Set([
-  'simple',
-  'org.apache.kafka.coordinator.group.assignor.SimpleAssignor',
-]);
+const PACKAGE = 'org.apache.kafka.coordinator.group';
+/** The built-in assignors of each type of group, as pairs of a name and a class. A list may contain either. */
+const assignors = {
+  'group.consumer.assignors': [
+    ['uniform', `${PACKAGE}.assignor.UniformAssignor`],
+    ['range', `${PACKAGE}.assignor.RangeAssignor`],
+  ],
+  'group.share.assignors': [['simple', `${PACKAGE}.assignor.SimpleAssignor`]],
+  'group.streams.assignors': [['sticky', `${PACKAGE}.streams.assignor.StickyTaskAssignor`]],
+} as const;
+
+/** Returns the names of the assignors that streams groups can use. The first is the default. */
+export function streamsAssignorNames(config: ParsedBrokerConfig): string[] {
+  return assignorNames(config, 'group.streams.assignors');
+}
 
 /** @throws ConfigError with Kafka's message. */
 export function checkGroupConfigs(config: ParsedBrokerConfig): void {
-  checkAssignors(config, 'group.consumer.assignors', consumerAssignors);
+  assignorNames(config, 'group.consumer.assignors');
   checkCompressionCodec(config, 'offsets.topic.compression.codec');
-  checkAssignors(config, 'group.share.assignors', shareAssignors);
+  assignorNames(config, 'group.share.assignors');
+  assignorNames(config, 'group.streams.assignors');
   checkRules(config, [...sessionRules('consumer'), ...assignmentRules('consumer'), ...sessionRules('share')]);
   checkOneShareAssignor(config);
   checkRules(config, [...assignmentRules('share'), ...sessionRules('streams'), ...assignmentRules('streams')]);
   checkRules(config, [
     ['group.streams.num.standby.replicas', 'less than or equal to', 'group.streams.max.standby.replicas'],
+    ['group.streams.task.offset.interval.ms', 'greater than or equal to', 'group.streams.min.task.offset.interval.ms'],
+    ['group.streams.num.warmup.replicas', 'less than or equal to', 'group.streams.max.warmup.replicas'],
   ]);
+  requireDistinctTags('group.streams.rack.aware.assignment.tags', config.originals);
+  checkDescriptionPlugin(config);
   checkRules(config, shareRules);
   checkCompressionCodec(config, 'share.coordinator.state.topic.compression.codec');
 }
@@ -92,14 +104,29 @@ function holds(value: number, relation: Relation, other: number): boolean {
   return relation === 'less than or equal to' ? value <= other : value >= other;
 }
 
-function checkAssignors(
-  config: ParsedBrokerConfig,
-  name: 'group.consumer.assignors' | 'group.share.assignors',
-  known: ReadonlySet<string>,
-): void {
-  for (const assignor of config.get(name)) {
-    if (!known.has(assignor)) throw ruleError(name, `Class ${assignor} cannot be found`);
+/** @throws ConfigError if an assignor is unknown, or listed both by its name and by its class. */
+function assignorNames(config: ParsedBrokerConfig, name: keyof typeof assignors): string[] {
+  const known: readonly (readonly string[])[] = assignors[name];
+  const names: string[] = [];
+  for (const given of config.get(name)) {
+    const found = known.find((pair) => pair.includes(given))?.[0];
+    if (found === undefined) throw new ConfigError(name, given, 'Class cannot be found');
+    if (names.includes(found))
+      throw new ConfigError(
+        name,
+        given,
+        `Assignor name '${found}' is already registered by another configured assignor. Assignor names, whether built-in or custom, must be unique`,
+      );
+    names.push(found);
   }
+  return names;
+}
+
+function checkDescriptionPlugin(config: ParsedBrokerConfig): void {
+  const name = 'group.streams.topology.description.plugin.class';
+  const plugin = config.get(name);
+  if (plugin !== null && plugin !== IN_MEMORY_DESCRIPTIONS)
+    throw new ConfigError(name, plugin, `the only plugin is ${IN_MEMORY_DESCRIPTIONS}`);
 }
 
 function checkOneShareAssignor(config: ParsedBrokerConfig): void {

@@ -25,8 +25,10 @@ export function describeGroup(
   options: DescribeOptions = {},
 ): DescribedConfig[] {
   const values = groupValues(overrides, broker.current);
+  const isSet = ({ name, synonyms }: ConfigKey): boolean =>
+    overrides.has(name) || synonyms.some((synonym) => broker.current.originals.has(synonym.name));
   return groupConfigDef.keys
-    .filter((key) => isRequested(key.name, options))
+    .filter((key) => isRequested(key.name, options) && (!key.internal || isSet(key)))
     .map((key) => {
       const value = formatValue(values.raw(key.name), key.type);
       const own = { name: key.name, value, source: ConfigSource.GROUP_CONFIG };

@@ -12,11 +12,6 @@ export interface GroupBounds {
   readonly name: keyof GroupConfigValues;
   readonly min: keyof BrokerConfigValues | null;
   readonly max: keyof BrokerConfigValues | null;
-  /**
-   * If set, the bounds apply only to a value that the group sets itself. A value inherited from the broker is not
-   * checked, because it can change dynamically.
-   */
-  readonly onlyIfSet?: true;
 }
 
 export const groupBounds: readonly GroupBounds[] = [
@@ -34,7 +29,6 @@ export const groupBounds: readonly GroupBounds[] = [
     name: 'consumer.assignment.interval.ms',
     min: 'group.consumer.min.assignment.interval.ms',
     max: 'group.consumer.max.assignment.interval.ms',
-    onlyIfSet: true,
   },
   {
     name: 'share.heartbeat.interval.ms',
@@ -65,7 +59,6 @@ export const groupBounds: readonly GroupBounds[] = [
     name: 'share.assignment.interval.ms',
     min: 'group.share.min.assignment.interval.ms',
     max: 'group.share.max.assignment.interval.ms',
-    onlyIfSet: true,
   },
   {
     name: 'streams.heartbeat.interval.ms',
@@ -82,6 +75,7 @@ export const groupBounds: readonly GroupBounds[] = [
     name: 'streams.assignment.interval.ms',
     min: 'group.streams.min.assignment.interval.ms',
     max: 'group.streams.max.assignment.interval.ms',
-    onlyIfSet: true,
   },
+  { name: 'streams.task.offset.interval.ms', min: 'group.streams.min.task.offset.interval.ms', max: null },
+  { name: 'streams.num.warmup.replicas', min: null, max: 'group.streams.max.warmup.replicas' },
 ];

@@ -5,6 +5,7 @@
  */
 import { assert } from '@skarab/base';
 import type { BrokerConfig } from '../broker/broker-config.ts';
+import { streamsAssignorNames } from '../broker/validate-groups.ts';
 import type { ConfigValue } from '../config-value.ts';
 import { ConfigValues } from '../config-values.ts';
 import type { BrokerConfigValues } from '../generated/broker-configs.ts';
@@ -32,6 +33,10 @@ export interface GroupConfig {
   readonly streamsNumStandbyReplicas: number;
   readonly streamsInitialRebalanceDelayMs: number;
   readonly streamsAssignmentIntervalMs: number;
+  readonly streamsTaskOffsetIntervalMs: number;
+  readonly streamsAcceptableRecoveryLag: number;
+  readonly streamsRackAwareAssignmentTags: readonly string[];
+  readonly streamsAssignorName: string;
 }
 
 /**
@@ -46,6 +51,7 @@ export function resolveGroupConfig(overrides: ReadonlyMap<string, string>, broke
     overrides.has(name) ? clamp(name, Number(values.get(name)), broker) : Number(values.get(name));
   const shareAutoOffsetReset = parseShareAutoOffsetReset(values.get('share.auto.offset.reset'));
   assert(shareAutoOffsetReset !== undefined, 'share.auto.offset.reset is not validated');
+  const assignors = streamsAssignorNames(broker);
 
   return {
     consumerSessionTimeoutMs: bounded('consumer.session.timeout.ms'),
@@ -65,6 +71,11 @@ export function resolveGroupConfig(overrides: ReadonlyMap<string, string>, broke
     streamsNumStandbyReplicas: bounded('streams.num.standby.replicas'),
     streamsInitialRebalanceDelayMs: bounded('streams.initial.rebalance.delay.ms'),
     streamsAssignmentIntervalMs: bounded('streams.assignment.interval.ms'),
+    streamsTaskOffsetIntervalMs: bounded('streams.task.offset.interval.ms'),
+    streamsAcceptableRecoveryLag: bounded('streams.acceptable.recovery.lag'),
+    streamsRackAwareAssignmentTags: values.get('streams.rack.aware.assignment.tags'),
+    // A JVM broker of the same cluster may have accepted the name of a custom assignor.
+    streamsAssignorName: assignors.find((name) => name === values.get('streams.assignor.name')) ?? assignors[0]!,
   };
 }
 
@@ -83,6 +94,8 @@ export function groupValues(
     const value = overrides.get(name) ?? (synonym === undefined ? undefined : broker.values.raw(synonym));
     if (value !== undefined) given.set(name, value);
   }
+  // The broker's configuration is a list, whose first element is the default.
+  if (!overrides.has('streams.assignor.name')) given.set('streams.assignor.name', streamsAssignorNames(broker)[0]!);
   return new ConfigValues(groupConfigDef.parse(given));
 }
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BrokerConfig } from '../broker/broker-config.ts';
+import { inertGroupReason } from '../broker/inert-broker-configs.ts';
 import { defaultConfigText } from '../config-resource.ts';
 import { ConfigResourceType } from '../config-resource-type.ts';
 import { minimalProperties } from '../testing/minimal-properties.ts';
@@ -30,6 +31,10 @@ const defaults = {
   streamsNumStandbyReplicas: 0,
   streamsInitialRebalanceDelayMs: 3000,
   streamsAssignmentIntervalMs: 1000,
+  streamsTaskOffsetIntervalMs: 60_000,
+  streamsAcceptableRecoveryLag: 10_000,
+  streamsRackAwareAssignmentTags: [],
+  streamsAssignorName: 'sticky',
 };
 
 test("a group without overrides has the broker's configuration", () => {
@@ -59,7 +64,7 @@ test('overrides are limited to the bounds of the broker', () => {
 test('rejects new values out of bounds', () => {
   assert.deepEqual(validateGroupConfigs('g', mapOf({ 'consumer.session.timeout.ms': '99000' }), broker()), {
     errorCode: 40,
-    message: 'consumer.session.timeout.ms must be less than or equal to group.consumer.max.session.timeout.ms',
+    message: 'consumer.session.timeout.ms must be in the range 45000 to 60000 inclusive.',
   });
   assert.equal(validateGroupConfigs('g', mapOf({ 'consumer.session.timeout.ms': '50000' }), broker()), undefined);
 });
@@ -67,10 +72,10 @@ test('rejects new values out of bounds', () => {
 test('each bound of the broker limits the configurations of groups', () => {
   for (const { name, min, max } of groupBounds) {
     const bounds = [
-      { bound: max, step: 1, text: `${name} must be less than or equal to ${max}` },
-      { bound: min, step: -1, text: `${name} must be greater than or equal to ${min}` },
+      { bound: max, step: 1 },
+      { bound: min, step: -1 },
     ];
-    for (const { bound, step, text } of bounds) {
+    for (const { bound, step } of bounds) {
       if (bound === null) continue;
       const problemOf = (value: number, limit: number): string | undefined =>
         validateGroupConfigs('g', mapOf({ [name]: String(value) }), broker({ [bound]: String(limit) }))?.message;
@@ -79,7 +84,36 @@ test('each bound of the broker limits the configurations of groups', () => {
       const isDefault = Number(defaultConfigText(ConfigResourceType.GROUP, name)) === current;
       const [outer, inner] = isDefault ? [current + step, current] : [current, current - step];
       assert.equal(problemOf(outer, outer), undefined, bound);
-      assert.equal(problemOf(outer, inner), text);
+      assert.match(problemOf(outer, inner) ?? '', new RegExp(`^${name} must be .* ${inner}\\b`));
     }
   }
+});
+
+test('a streams group can only choose an assignor of the broker', () => {
+  const sticky = 'org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor';
+  const byClass = broker({ 'group.streams.assignors': sticky });
+  const named = (name: string) => mapOf({ 'streams.assignor.name': name });
+  assert.equal(validateGroupConfigs('g', named('sticky'), byClass), undefined);
+  assert.equal(
+    validateGroupConfigs('g', named('mine'), byClass)?.message,
+    "streams.assignor.name 'mine' is not a registered task assignor. Registered assignors are: [sticky].",
+  );
+  assert.equal(resolveGroupConfig(named('mine'), byClass).streamsAssignorName, 'sticky');
+  assert.throws(() => broker({ 'group.streams.assignors': 'mine' }), /Class cannot be found/);
+  assert.throws(() => broker({ 'group.streams.assignors': `sticky,${sticky}` }), /'sticky' is already registered/);
+});
+
+test('rejects duplicate client tags, and a class that is no plugin for descriptions', () => {
+  const tags = 'streams.rack.aware.assignment.tags';
+  assert.equal(validateGroupConfigs('g', mapOf({ [tags]: 'zone, rack' }), broker()), undefined);
+  assert.match(validateGroupConfigs('g', mapOf({ [tags]: 'zone, zone' }), broker())!.message, /duplicate tag keys/);
+  assert.throws(() => broker({ [`group.${tags}`]: 'zone,zone' }), /duplicate tag keys/);
+  const other = 'org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator';
+  assert.throws(() => broker({ 'group.streams.topology.description.plugin.class': other }), /the only plugin is/);
+});
+
+test('a group configuration has no effect if its default has none', () => {
+  assert.match(inertGroupReason('streams.num.warmup.replicas')!, /no warm-up tasks/);
+  assert.equal(inertGroupReason('streams.num.standby.replicas'), undefined);
+  assert.equal(inertGroupReason('share.isolation.level'), undefined);
 });

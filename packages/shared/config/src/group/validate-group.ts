@@ -4,7 +4,8 @@
  * Source: GroupConfig.validate, ControllerConfigurationValidator.
  */
 import type { BrokerConfig } from '../broker/broker-config.ts';
-import { requireKnown, ruleError } from '../broker/requirement.ts';
+import { requireDistinctTags, requireKnown, ruleError } from '../broker/requirement.ts';
+import { streamsAssignorNames } from '../broker/validate-groups.ts';
 import {
   type ConfigProblem,
   catchConfigProblem,
@@ -29,10 +30,10 @@ export function validateGroupConfigs(
   if (isConfigProblem(configs)) return configs;
   return catchConfigProblem(() => {
     requireKnown(groupConfigDef, 'group', configs.keys());
+    requireDistinctTags('streams.rack.aware.assignment.tags', configs);
     const values = groupValues(configs, broker);
-    for (const bounds of groupBounds) {
-      if (bounds.onlyIfSet !== true || configs.has(bounds.name)) checkBounds(bounds, values, broker);
-    }
+    for (const bounds of groupBounds) if (configs.has(bounds.name)) checkBounds(bounds, values, broker);
+    if (configs.has('streams.assignor.name')) checkAssignor(values, broker);
     checkSessions(values);
   });
 }
@@ -43,12 +44,21 @@ function checkBounds(
   broker: BrokerConfig,
 ): void {
   const value = Number(values.get(name));
-  if (min !== null && value < Number(broker.get(min))) {
-    throw ruleError(name, `${name} must be greater than or equal to ${min}`);
-  }
-  if (max !== null && value > Number(broker.get(max))) {
-    throw ruleError(name, `${name} must be less than or equal to ${max}`);
-  }
+  const [lowest, highest] = [min, max].map((bound) => (bound === null ? undefined : Number(broker.get(bound))));
+  if (value >= (lowest ?? value) && value <= (highest ?? value)) return;
+  if (highest === undefined) throw ruleError(name, `${name} must be greater than or equal to ${lowest}`);
+  if (lowest === undefined) throw ruleError(name, `${name} must be less than or equal to ${highest}`);
+  throw ruleError(name, `${name} must be in the range ${lowest} to ${highest} inclusive.`);
+}
+
+function checkAssignor(values: ConfigValues<GroupConfigValues>, broker: BrokerConfig): void {
+  const name = 'streams.assignor.name';
+  const known = streamsAssignorNames(broker);
+  if (known.includes(values.get(name) ?? '')) return;
+  throw ruleError(
+    name,
+    `${name} '${values.get(name)}' is not a registered task assignor. Registered assignors are: [${known.join(', ')}].`,
+  );
 }
 
 function checkSessions(values: ConfigValues<GroupConfigValues>): void {

@@ -3,6 +3,12 @@
  * in streams groups, and the members of `@skarab/streams` apply them in classic groups.
  */
 export { type ConfiguredSubtopology, type ConfiguredTopology, configureTopology } from './configured-topology.ts';
+export {
+  type DescriptionNode,
+  DescriptionNodeType,
+  DescriptionStatus,
+  type TopologyDescription,
+} from './description.ts';
 export { InvalidTopologyError } from './partition-counts.ts';
 export { StreamsStatus, type TopologyStatus } from './status.ts';
 export { assignTasks } from './sticky-assignor.ts';
@@ -14,10 +20,12 @@ export {
   isSameEpochTasks,
   isSameTasks,
   mergedEpochTasks,
+  mergedTaskSets,
   NO_EPOCH_TASKS,
   NO_TASKS,
   ownsAnyOf,
   sortedTaskIds,
+  type TaskOffset,
   type TaskSet,
   type Tasks,
   taskSetOf,

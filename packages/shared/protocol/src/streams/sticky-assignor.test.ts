@@ -5,8 +5,8 @@ import { NO_TASKS, sortedTaskIds, type Tasks } from './tasks.ts';
 
 const stateful = (taskCount: number) => [{ subtopologyId: '0', taskCount, isStateful: true }];
 
-function member(memberId: string, processId: string, target: Tasks = NO_TASKS): AssignedMember {
-  return { memberId, processId, target };
+function member(memberId: string, processId: string, tasks: Tasks = NO_TASKS): AssignedMember {
+  return { memberId, processId, tasks };
 }
 
 /** Formats the tasks of each member as `active / standby`. */
@@ -56,4 +56,20 @@ test('a stateless subtopology has no standby tasks', () => {
 
 test('assigns nothing when there are no subtopologies', () => {
   assert.deepEqual(texts(assignTasks([member('a', 'p')], [], 0)), { a: ' / ' });
+});
+
+test('a task without an owner goes to the member with the newest copy on disk', () => {
+  const withState = (id: string, ...offsets: bigint[]): AssignedMember => ({
+    ...member(id, id),
+    offsets: offsets.map((offset, partition) => ({ subtopologyId: '0', partition, offset })),
+  });
+  assert.equal(texts(assignTasks([withState('a', 5n), withState('b', 9n)], stateful(1), 0))['b'], '0 / ');
+  assert.equal(texts(assignTasks([withState('a', 9n), withState('b', 5n)], stateful(1), 0))['a'], '0 / ');
+});
+
+test('a standby task stays where it is when another standby task becomes active', () => {
+  const standby = { ...NO_TASKS, standby: new Map([['0', new Set([0])]]) };
+  const others = ['c', 'd', 'e'].map((id) => member(id, id));
+  const after = texts(assignTasks([member('a', 'x', standby), member('b', 'y', standby), ...others], stateful(1), 1));
+  assert.deepEqual([after['a'], after['b']], ['0 / ', ' / 0']);
 });

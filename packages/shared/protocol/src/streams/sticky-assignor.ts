@@ -3,20 +3,29 @@
  * stays even.
  *
  * Active tasks are assigned first. Each goes to its previous owner if possible, otherwise to a member that had it as a
- * standby task, and otherwise to the least loaded member. Standby tasks follow the same order, but never go to a
- * process that already has the task. Ties are broken by the order of Java's hash tables and heaps.
+ * standby task or has its state on disk, and otherwise to the least loaded member. Standby tasks follow the same order,
+ * but never go to a process that already has the task. Ties are broken by the order of Java's hash tables and heaps.
  * Source: org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor.
  */
 import { getOrInsert, PriorityQueue } from '@skarab/base';
 import { JavaHashMap, javaHashCode, tableSizeFor } from '@skarab/base/java';
 import { ProcessLoad, type Task } from './process-load.ts';
-import { NO_TASKS, type TaskSet, type Tasks } from './tasks.ts';
+import { NO_TASKS, type TaskOffset, type TaskSet, type Tasks } from './tasks.ts';
 
-/** A member with its current target. */
+/** A member with its current tasks. */
 export interface AssignedMember {
   readonly memberId: string;
   readonly processId: string;
-  readonly target: Tasks;
+  readonly tasks: Tasks;
+  /** The state that the member has reported. */
+  readonly offsets?: readonly TaskOffset[];
+}
+
+/** A member that has a copy of a task's state. */
+interface Copy {
+  readonly member: AssignedMember;
+  readonly isStandby: boolean;
+  readonly offset: bigint;
 }
 
 interface SubtopologyTasks {
@@ -72,7 +81,8 @@ class StickyAssignment {
   readonly #totalQuota: Quota;
   readonly #processes: JavaHashMap<string, ProcessLoad>;
   readonly #hadActive = new Map<string, AssignedMember>();
-  readonly #hadStandby = new Map<string, AssignedMember[]>();
+  /** The copies of each task: standby tasks first, and then by descending offset. */
+  readonly #copies = new Map<string, Copy[]>();
 
   constructor(members: readonly AssignedMember[], subtopologies: readonly SubtopologyTasks[], standbyCount: number) {
     this.#members = members;
@@ -85,15 +95,20 @@ class StickyAssignment {
     this.#totalQuota = new Quota(activeCount + copies, members.length);
     this.#processes = new JavaHashMap(javaHashCode, tableSizeFor(members.length));
     for (const member of members) this.#remember(member);
+    for (const copies of this.#copies.values())
+      copies.sort((a, b) => Number(b.isStandby) - Number(a.isStandby) || Number(b.offset - a.offset));
   }
 
   #remember(member: AssignedMember): void {
-    const { processId, memberId, target } = member;
-    if (this.#processes.get(processId) === undefined) this.#processes.put(processId, new ProcessLoad());
+    const { processId, memberId, tasks, offsets = [] } = member;
+    this.#processes.compute(processId, this.#processes.get(processId) ?? new ProcessLoad());
     this.#processOf(member).addMember(memberId);
-    for (const { key } of tasksOf(target.active)) this.#hadActive.set(key, member);
-    for (const { key } of tasksOf(target.standby)) {
-      getOrInsert(this.#hadStandby, key, () => []).push(member);
+    for (const { key } of tasksOf(tasks.active)) this.#hadActive.set(key, member);
+    const standby = new Set(tasksOf(tasks.standby).map(({ key }) => key));
+    const reported = new Map(offsets.map((one) => [taskOf(one.subtopologyId, one.partition).key, one.offset]));
+    for (const key of standby.union(reported)) {
+      const copy = { member, isStandby: standby.has(key), offset: reported.get(key) ?? 0n };
+      getOrInsert(this.#copies, key, () => []).push(copy);
     }
   }
 
@@ -120,10 +135,7 @@ class StickyAssignment {
     const all = this.#subtopologies.flatMap(({ subtopologyId, taskCount }) => tasksUpTo(subtopologyId, taskCount));
     let rest = all.sort((a, b) => a.partition - b.partition || compareIds(a, b));
     rest = rest.filter((task) => !this.#giveActive(this.#hadActive.get(task.key), task));
-    rest = rest.filter((task) => {
-      const previous = this.#leastLoaded(this.#hadStandby.get(task.key) ?? [], null);
-      return !this.#giveActive(previous, task);
-    });
+    rest = rest.filter((task) => !this.#giveActive(this.#leastLoadedCopy(task), task));
     rest.sort((a, b) => compareIds(a, b) || a.partition - b.partition);
     const byLoad = this.#processesByLoad();
     for (const task of rest) {
@@ -171,8 +183,7 @@ class StickyAssignment {
   /** Assigns a standby task to a member that previously had it as an active or standby task. */
   #assignStandbyToPreviousOwner(task: Task): boolean {
     return (
-      this.#giveStandby(this.#hadActive.get(task.key), task) ||
-      this.#giveStandby(this.#leastLoaded(this.#hadStandby.get(task.key) ?? [], task), task)
+      this.#giveStandby(this.#hadActive.get(task.key), task) || this.#giveStandby(this.#leastLoadedCopy(task), task)
     );
   }
 
@@ -200,25 +211,17 @@ class StickyAssignment {
     return isGiven;
   }
 
-  /**
-   * Returns the least loaded member in `members`. As in JVM Kafka, returns undefined if the process of `members[0]`
-   * already has `task`, even if another member could take the task.
-   */
-  #leastLoaded(members: readonly AssignedMember[], task: Task | null): AssignedMember | undefined {
-    const [first, ...others] = members;
-    if (first === undefined) return undefined;
-    let candidate = first;
-    let processLoad = this.#processOf(first).load;
-    let memberCount = this.#processOf(first).countOf(first.memberId);
-    for (const member of others) {
+  /** Returns the least loaded member that has a copy of the task, and whose process has not been given the task. */
+  #leastLoadedCopy(task: Task): AssignedMember | undefined {
+    let best: { member: AssignedMember; load: number; count: number } | undefined;
+    for (const { member } of this.#copies.get(task.key) ?? []) {
       const process = this.#processOf(member);
+      if (process.has(task)) continue;
+      const { load } = process;
       const count = process.countOf(member.memberId);
-      if (process.load >= processLoad || (task !== null && process.has(task)) || count >= memberCount) continue;
-      candidate = member;
-      processLoad = process.load;
-      memberCount = count;
+      if (best === undefined || (load < best.load && count < best.count)) best = { member, load, count };
     }
-    return task === null || !this.#processOf(first).has(task) ? candidate : undefined;
+    return best?.member;
   }
 }
 

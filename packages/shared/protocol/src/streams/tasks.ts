@@ -32,6 +32,13 @@ export interface TaskIds {
   readonly partitions: readonly number[];
 }
 
+/** The sum of the changelog offsets of a task's stores. */
+export interface TaskOffset {
+  readonly subtopologyId: string;
+  readonly partition: number;
+  readonly offset: bigint;
+}
+
 const none = new Map<never, never>();
 export const NO_TASKS: Tasks = { active: none, standby: none, warmup: none };
 export const NO_EPOCH_TASKS: EpochTasks = NO_TASKS as unknown as EpochTasks;
@@ -110,10 +117,10 @@ export function mergedEpochTasks(a: EpochTasks, b: EpochTasks): EpochTasks {
   const active = new Map(a.active);
   for (const [subtopologyId, epochs] of b.active)
     active.set(subtopologyId, new Map([...(active.get(subtopologyId) ?? []), ...epochs]));
-  return { active, standby: merged(a.standby, b.standby), warmup: merged(a.warmup, b.warmup) };
+  return { active, standby: mergedTaskSets(a.standby, b.standby), warmup: mergedTaskSets(a.warmup, b.warmup) };
 }
 
-function merged(a: TaskSet, b: TaskSet): TaskSet {
+export function mergedTaskSets(a: TaskSet, b: TaskSet): TaskSet {
   const all = new Map(a);
   for (const [subtopologyId, partitions] of b)
     all.set(subtopologyId, new Set([...(all.get(subtopologyId) ?? []), ...partitions]));

@@ -160,8 +160,8 @@ class Cohort {
         ...member.standby.filter((task) => claims.has(task)),
         ...member.states.map(({ task }) => task).filter((task) => !claims.has(task) && this.#hasBestCopy(member, task)),
       ];
-      const target = { ...NO_TASKS, active: taskSetNamed(active), standby: taskSetNamed(standby) };
-      return { memberId: member.memberId, processId: member.memberId, target };
+      const tasks = { ...NO_TASKS, active: taskSetNamed(active), standby: taskSetNamed(standby) };
+      return { memberId: member.memberId, processId: member.memberId, tasks };
     });
     return assignTasks(members, this.#subtopologies, this.#settings.standbyReplicas);
   }

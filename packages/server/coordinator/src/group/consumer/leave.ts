@@ -12,13 +12,12 @@ import { type Decision, decided, type Verdict } from '../../runtime/decision.ts'
 import { STATIC_LEAVE_EPOCH } from '../member-epoch.ts';
 import { currentAssignmentRecord } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
-import { unknownMember } from '../rejections.ts';
+import { checkNotFenced, unknownInstance, unknownMember } from '../rejections.ts';
 import { NO_PARTITIONS, withEpoch } from './assignment.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import type { ConsumerMember } from './consumer-member.ts';
 import { type FencingDependencies, fenceMembers } from './fence-members.ts';
 import { existingConsumerGroup } from './group-to-join.ts';
-import { checkNotFenced, unknownInstance } from './subscribe-member.ts';
 
 /** Decides a heartbeat with `LEAVE_EPOCH` or `STATIC_LEAVE_EPOCH`. */
 export function leaveConsumerGroup(

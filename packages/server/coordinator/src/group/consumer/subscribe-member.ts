@@ -5,8 +5,7 @@
  * Source: GroupMetadataManager (getOrMaybeSubscribeDynamicConsumerGroupMember,
  * getOrMaybeSubscribeStaticConsumerGroupMember, replaceMember, throwIf…).
  */
-import { ErrorCode } from '@skarab/protocol';
-import { type Rejection, rejected } from '../../runtime/decision.ts';
+import type { Rejection } from '../../runtime/decision.ts';
 import { STATIC_LEAVE_EPOCH } from '../member-epoch.ts';
 import {
   currentAssignmentRecord,
@@ -15,7 +14,7 @@ import {
   targetRecord,
 } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
-import { fencedEpoch, unknownMember } from '../rejections.ts';
+import { checkNotFenced, fencedEpoch, unknownInstance, unknownMember, unreleasedInstance } from '../rejections.ts';
 import { isSubset, NO_PARTITIONS, type TopicPartitionList } from './assignment.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { type ConsumerMember, newConsumerMember } from './consumer-member.ts';
@@ -48,19 +47,6 @@ export function subscribeMember(
   return (claim && validateEpoch(member, claim.memberEpoch, claim.owned)) ?? member;
 }
 
-export function unknownInstance(instanceId: string): Rejection {
-  return rejected(ErrorCode.UNKNOWN_MEMBER_ID, `Instance id ${instanceId} is unknown.`);
-}
-
-/** Rejects a member if its instance ID belongs to another member now. */
-export function checkNotFenced(member: ConsumerMember, memberId: string, instanceId: string): Rejection | null {
-  if (member.memberId === memberId) return null;
-  return rejected(
-    ErrorCode.FENCED_INSTANCE_ID,
-    `Static member ${memberId} with instance id ${instanceId} was fenced by member ${member.memberId}.`,
-  );
-}
-
 interface StaticSubscriber extends Subscriber {
   readonly instanceId: string;
 }
@@ -77,10 +63,7 @@ function joinStatic(
   const existing = group.staticMember(instanceId);
   if (existing === undefined) return group.members.get(memberId) ?? newConsumerMember(memberId);
   if (claim !== null && existing.classic === null && existing.memberEpoch !== STATIC_LEAVE_EPOCH)
-    return rejected(
-      ErrorCode.UNRELEASED_INSTANCE_ID,
-      `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is owned by ${existing.memberId} member.`,
-    );
+    return unreleasedInstance(existing.memberId, memberId, instanceId);
 
   const replacement = { ...existing, memberId, memberEpoch: 0, previousMemberEpoch: 0 };
   const { groupId } = group;

@@ -71,6 +71,10 @@ export interface StreamsEpoch {
   /** The topology's epoch if all of the topology's topics exist; otherwise -1. */
   readonly validatedTopologyEpoch: number;
   readonly assignmentConfigs: ReadonlyMap<string, string>;
+  /** The topology epoch whose description was stored; -1 for none, and -2 while a JVM broker changes it. */
+  readonly storedDescriptionTopologyEpoch: number;
+  /** The topology epoch whose description was refused for good; -1 for none. */
+  readonly failedDescriptionTopologyEpoch: number;
 }
 
 export function streamsEpochRecord(groupId: string, epoch: StreamsEpoch): StreamsGroupRecord {

@@ -14,11 +14,15 @@ import type { Reply } from '../reply.ts';
 import type { StatesToInitialize } from '../share/heartbeat.ts';
 import { writeErrorToResponse } from '../write-error.ts';
 
+/** How many topology descriptions were stored, refused for their size, and returned. */
+export type DescriptionCounts = Record<'stored' | 'refused' | 'read', number>;
+
 /** The services that handlers use to forward requests. */
 export interface GroupRouter {
   readonly runtime: CoordinatorRuntime<GroupShard, GroupRecord>;
   readonly config: GroupCoordinatorConfig;
   readonly assignors: ReadonlyMap<string, Assignor>;
+  readonly descriptionCounts: DescriptionCounts;
   partitionFor(groupId: string): number;
   /** Asks the share coordinator to initialize these share states. */
   initializeStates(states: StatesToInitialize): void;

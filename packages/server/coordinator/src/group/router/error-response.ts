@@ -28,6 +28,7 @@ import {
   newStreamsGroupDescribeResponse,
   newStreamsGroupDescribeResponseDescribedGroup,
   newStreamsGroupHeartbeatResponse,
+  newStreamsGroupTopologyDescriptionUpdateResponse,
   newSyncGroupResponse,
   newTxnOffsetCommitResponse,
   type OffsetCommitRequest,
@@ -79,6 +80,7 @@ const errorResponses: ErrorResponses = {
     newStreamsGroupDescribeResponse({
       groups: groupIds.map((groupId) => newStreamsGroupDescribeResponseDescribedGroup({ groupId, errorCode })),
     }),
+  streamsDescriptionUpdate: (_request, errorCode) => newStreamsGroupTopologyDescriptionUpdateResponse({ errorCode }),
   listGroups: (_request, errorCode) => newListGroupsResponse({ errorCode }),
   deleteGroups: ({ groupsNames }, errorCode) =>
     newDeleteGroupsResponse({ results: groupsNames.map((groupId) => newDeletableGroupResult({ groupId, errorCode })) }),

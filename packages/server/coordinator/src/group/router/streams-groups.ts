@@ -1,5 +1,5 @@
 /**
- * Validates StreamsGroupHeartbeat and StreamsGroupDescribe, forwards them to the shard of their group, and builds the
+ * Validates the requests of streams groups, forwards them to the shard of their group, and builds the
  * responses.
  *
  * Source: org.apache.kafka.coordinator.group.GroupCoordinatorService (streamsGroupHeartbeat, streamsGroupDescribe,
@@ -10,11 +10,15 @@ import {
   newStreamsGroupDescribeResponse,
   newStreamsGroupDescribeResponseDescribedGroup,
   newStreamsGroupHeartbeatResponse,
+  newStreamsGroupTopologyDescriptionUpdateResponse,
   type StreamsGroupHeartbeatRequest,
 } from '@skarab/protocol';
 import { type Rejection, rejected } from '../../runtime/decision.ts';
+import type { GroupResponse } from '../group-requests.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { describeStreamsGroup } from '../streams/describe.ts';
 import { streamsGroupHeartbeat as decideHeartbeat } from '../streams/heartbeat.ts';
+import { updateDescription } from '../streams/update-description.ts';
 import { type Call, type GroupRouter, whenWritten } from './call.ts';
 import { describeEach } from './describe.ts';
 import { invalidRequest, validateNotBlank } from './invalid-request.ts';
@@ -37,30 +41,25 @@ export function streamsGroupHeartbeat(router: GroupRouter, call: Call<'streamsGr
   );
 }
 
-/** Rejects features that the protocol has fields for, but Kafka 4.3.1 does not support. */
+/** Rejects a feature that the protocol has a field for, but Kafka does not support. */
 function validateFeatures(request: StreamsGroupHeartbeatRequest): Rejection | null {
-  if (request.instanceId !== null) return invalidRequest('Static membership is not yet supported.');
-  if (request.taskOffsets !== null) return invalidRequest('TaskOffsets are not supported yet.');
-  if (request.taskEndOffsets !== null) return invalidRequest('TaskEndOffsets are not supported yet.');
-  if (isSome(request.warmupTasks)) return invalidRequest('WarmupTasks are not supported yet.');
-  if (request.topology?.subtopologies.some(({ sourceTopicRegex }) => isSome(sourceTopicRegex)))
+  if (request.topology?.subtopologies.some(({ sourceTopicRegex }) => sourceTopicRegex.length > 0))
     return invalidRequest('Regular expressions for source topics are not supported yet.');
   return null;
 }
 
-function isSome(list: readonly unknown[] | null): boolean {
-  return list !== null && list.length > 0;
-}
-
-function validateNames({ memberId, groupId, rackId }: StreamsGroupHeartbeatRequest): Rejection | null {
+function validateNames({ memberId, groupId, instanceId, rackId }: StreamsGroupHeartbeatRequest): Rejection | null {
   return (
-    validateNotBlank('MemberId', memberId) ?? validateNotBlank('GroupId', groupId) ?? validateNotBlank('RackId', rackId)
+    validateNotBlank('MemberId', memberId) ??
+    validateNotBlank('GroupId', groupId) ??
+    validateNotBlank('InstanceId', instanceId) ??
+    validateNotBlank('RackId', rackId)
   );
 }
 
 function validateEpoch(request: StreamsGroupHeartbeatRequest): Rejection | null {
   const { memberEpoch, activeTasks, standbyTasks, warmupTasks, topology } = request;
-  if (memberEpoch === -2) return invalidRequest("InstanceId can't be null.");
+  if (memberEpoch === -2 && request.instanceId === null) return invalidRequest("InstanceId can't be null.");
   if (memberEpoch < -2)
     return invalidRequest(`MemberEpoch is ${memberEpoch}, but must be greater than or equal to -2.`);
   if (memberEpoch !== 0) return null;
@@ -92,6 +91,38 @@ export function streamsGroupDescribe(
   { request, reply, nowMs }: Call<'streamsGroupDescribe'>,
 ): void {
   const newDescription = newStreamsGroupDescribeResponseDescribedGroup;
-  const groups = describeEach(router, request.groupIds, newDescription, describeStreamsGroup, nowMs);
+  const describe = (deps: ShardDependencies, groupId: string) =>
+    describeStreamsGroup(deps, groupId, request.includeTopologyDescription);
+  const groups = describeEach(router, request.groupIds, newDescription, describe, nowMs);
+  router.descriptionCounts.read += groups.filter(({ topologyDescription }) => topologyDescription !== null).length;
   reply.send(newStreamsGroupDescribeResponse({ groups }));
+}
+
+export function streamsDescriptionUpdate(router: GroupRouter, call: Call<'streamsDescriptionUpdate'>): void {
+  const { request, reply, nowMs } = call;
+  const send = (response: GroupResponse<'streamsDescriptionUpdate'>): void => {
+    if (response.errorCode === ErrorCode.NONE) router.descriptionCounts.stored++;
+    if (response.errorCode === ErrorCode.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED) router.descriptionCounts.refused++;
+    reply.send(response);
+  };
+  const reject = (errorCode: ErrorCode, errorMessage: string | null): void =>
+    send(newStreamsGroupTopologyDescriptionUpdateResponse({ errorCode, errorMessage }));
+  const invalid =
+    router.config.streamsDescriptionPlugin === ''
+      ? rejected(
+          ErrorCode.UNSUPPORTED_VERSION,
+          'The broker has no streams group topology description plugin configured.',
+        )
+      : (validateNotBlank('MemberId', request.memberId) ?? validateNotBlank('GroupId', request.groupId));
+  if (invalid !== null) {
+    reject(invalid.error, invalid.message);
+    return;
+  }
+  const allGroups = Iterator.from(router.runtime.shards()).flatMap(({ deps }) => deps.registry.values());
+  router.runtime.write(
+    router.partitionFor(request.groupId),
+    ({ deps }) => updateDescription(deps, request, allGroups),
+    whenWritten({ send }, reject),
+    nowMs,
+  );
 }

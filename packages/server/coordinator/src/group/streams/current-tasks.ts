@@ -1,6 +1,7 @@
 /**
  * Moves a member from its current tasks to its target tasks, step by step. The member first revokes tasks. It then gets
- * the target tasks that no other process runs.
+ * the target tasks that no other process runs. A task that only changes its role on the member is never taken away in
+ * between, so that its stores stay open.
  *
  * Source: org.apache.kafka.coordinator.group.streams.CurrentAssignmentBuilder.
  */
@@ -9,7 +10,9 @@ import {
   type EpochTaskSet,
   type EpochTasks,
   hasNoTasks,
+  isSameTasks,
   mergedEpochTasks,
+  mergedTaskSets,
   NO_EPOCH_TASKS,
   ownsAnyOf,
   type TaskSet,
@@ -56,14 +59,14 @@ export function nextTasks(step: TaskStep): StreamsMember | Rejection {
 
 function advance(step: TaskStep, memberEpoch: number): StreamsMember {
   const { member, targetEpoch, owned } = step;
-  const { kept, revoked, added, hasUnreleased } = differenceOf(step);
+  const { kept, revoked, added, promoted, hasUnreleased } = differenceOf(step);
   const moved = { ...member, previousMemberEpoch: member.memberEpoch };
   if (!hasNoTasks(revoked) && (owned === null || ownsAnyOf(owned, revoked)))
     return {
       ...moved,
       state: StreamsMemberState.UNREVOKED_TASKS,
       memberEpoch,
-      assigned: kept,
+      assigned: withCopies(kept, promoted, () => true),
       pendingRevocation: revoked,
     };
 
@@ -71,7 +74,7 @@ function advance(step: TaskStep, memberEpoch: number): StreamsMember {
     ...moved,
     state: hasUnreleased ? StreamsMemberState.UNRELEASED_TASKS : StreamsMemberState.STABLE,
     memberEpoch: targetEpoch,
-    assigned: mergedEpochTasks(kept, added),
+    assigned: withCopies(mergedEpochTasks(kept, added), promoted, (id, partition) => !has(added.active, id, partition)),
     pendingRevocation: NO_EPOCH_TASKS,
   };
 }
@@ -80,60 +83,82 @@ interface Difference {
   readonly kept: EpochTasks;
   readonly revoked: EpochTasks;
   readonly added: EpochTasks;
+  /** The member's copies that are to become active tasks. It keeps each until it gets the active task. */
+  readonly promoted: Pick<Tasks, 'standby' | 'warmup'>;
   /** Whether another process still runs one of the member's target tasks. */
   readonly hasUnreleased: boolean;
 }
 
+type TaskTest = (subtopologyId: string, partition: number) => boolean;
+
 function differenceOf({ member, targetEpoch, target, processes }: TaskStep): Difference {
   const { processId, assigned } = member;
-  const isCopiedHere = (subtopologyId: string, partition: number): boolean =>
-    processes.standby(subtopologyId, partition).has(processId) ||
-    processes.warmup(subtopologyId, partition).has(processId);
+  const active = withoutEpochs(assigned.active);
+  const { standby, warmup } = assigned;
+  const isIn =
+    (tasks: TaskSet): TaskTest =>
+    (id, partition) =>
+      has(tasks, id, partition);
+  const isNotIn =
+    (...sets: TaskSet[]): TaskTest =>
+    (id, partition) =>
+      !sets.some((tasks) => has(tasks, id, partition));
+  // The member's own copies never stand in its way; those of other members in its process do.
+  const isCopiedHere: TaskTest = (id, partition) =>
+    (processes.standby(id, partition).has(processId) && !has(standby, id, partition)) ||
+    (processes.warmup(id, partition).has(processId) && !has(warmup, id, partition));
+  const isActiveHere: TaskTest = (id, partition) => processes.active(id, partition) === processId;
 
-  const isHere = (subtopologyId: string, partition: number): boolean =>
-    processes.active(subtopologyId, partition) === processId || isCopiedHere(subtopologyId, partition);
-  const isRunning = (subtopologyId: string, partition: number): boolean =>
-    processes.active(subtopologyId, partition) !== undefined || isCopiedHere(subtopologyId, partition);
-  const active = compare(withoutEpochs(assigned.active), target.active, isRunning);
-  const standby = compare(assigned.standby, target.standby, isHere);
-  const warmup = compare(assigned.warmup, target.warmup, isHere);
-  const epochOf = (subtopologyId: string, partition: number): number =>
-    assigned.active.get(subtopologyId)!.get(partition)!;
+  const missing = {
+    active: only(target.active, isNotIn(active)),
+    standby: only(target.standby, isNotIn(standby)),
+    warmup: only(target.warmup, isNotIn(warmup)),
+  };
+  const free = {
+    active: only(missing.active, (...task) => processes.active(...task) === undefined && !isCopiedHere(...task)),
+    standby: only(
+      missing.standby,
+      (...task) => (!isActiveHere(...task) || has(active, ...task)) && !isCopiedHere(...task),
+    ),
+    warmup: only(missing.warmup, (...task) => !isActiveHere(...task) && !isCopiedHere(...task)),
+  };
+  // These tasks take their new role at once, even if the member must first revoke others.
+  const toStandby = only(free.standby, isIn(mergedTaskSets(active, warmup)));
+  const toWarmup = only(free.warmup, isIn(standby));
+  const epochOf = (id: string, partition: number): number => assigned.active.get(id)!.get(partition)!;
 
   return {
-    kept: { active: withEpochs(active.kept, epochOf), standby: standby.kept, warmup: warmup.kept },
-    revoked: { active: withEpochs(active.revoked, epochOf), standby: standby.revoked, warmup: warmup.revoked },
-    added: { active: withEpochs(active.added, () => targetEpoch), standby: standby.added, warmup: warmup.added },
-    hasUnreleased: active.hasUnreleased || standby.hasUnreleased || warmup.hasUnreleased,
+    kept: {
+      active: withEpochs(only(active, isIn(target.active)), epochOf),
+      standby: mergedTaskSets(only(standby, isIn(target.standby)), toStandby),
+      warmup: mergedTaskSets(only(warmup, isIn(target.warmup)), toWarmup),
+    },
+    revoked: {
+      active: withEpochs(only(active, isNotIn(target.active)), epochOf),
+      standby: only(standby, isNotIn(target.standby, target.active, toWarmup)),
+      warmup: only(warmup, isNotIn(target.warmup, target.active, toStandby)),
+    },
+    added: { ...free, active: withEpochs(free.active, () => targetEpoch) },
+    promoted: { standby: only(standby, isIn(target.active)), warmup: only(warmup, isIn(target.active)) },
+    hasUnreleased: !isSameTasks(missing, free),
   };
 }
 
-function compare(
-  current: TaskSet,
-  target: TaskSet,
-  isUnreleased: (subtopologyId: string, partition: number) => boolean,
-): { kept: TaskSet; revoked: TaskSet; added: TaskSet; hasUnreleased: boolean } {
-  const kept = new Map<string, ReadonlySet<number>>();
-  const revoked = new Map<string, ReadonlySet<number>>();
-  const added = new Map<string, ReadonlySet<number>>();
-  let hasUnreleased = false;
-
-  for (const subtopologyId of new Set([...target.keys(), ...current.keys()])) {
-    const had = current.get(subtopologyId) ?? new Set<number>();
-    const wanted = target.get(subtopologyId) ?? new Set<number>();
-    const missing = wanted.difference(had);
-    const free = new Set([...missing].filter((partition) => !isUnreleased(subtopologyId, partition)));
-    if (free.size < missing.size) hasUnreleased = true;
-    putSome(kept, subtopologyId, had.intersection(wanted));
-    putSome(revoked, subtopologyId, had.difference(wanted));
-    putSome(added, subtopologyId, free);
-  }
-
-  return { kept, revoked, added, hasUnreleased };
+function withCopies(tasks: EpochTasks, { standby, warmup }: Difference['promoted'], isKept: TaskTest): EpochTasks {
+  return mergedEpochTasks(tasks, { ...NO_EPOCH_TASKS, standby: only(standby, isKept), warmup: only(warmup, isKept) });
 }
 
-function putSome(tasks: Map<string, ReadonlySet<number>>, subtopologyId: string, partitions: Set<number>): void {
-  if (partitions.size > 0) tasks.set(subtopologyId, partitions);
+function has(tasks: TaskSet | EpochTaskSet, subtopologyId: string, partition: number): boolean {
+  return tasks.get(subtopologyId)?.has(partition) ?? false;
+}
+
+function only(tasks: TaskSet, isWanted: TaskTest): TaskSet {
+  const wanted = new Map<string, ReadonlySet<number>>();
+  for (const [subtopologyId, partitions] of tasks) {
+    const some = new Set([...partitions].filter((partition) => isWanted(subtopologyId, partition)));
+    if (some.size > 0) wanted.set(subtopologyId, some);
+  }
+  return wanted;
 }
 
 function withEpochs(tasks: TaskSet, epochOf: (subtopologyId: string, partition: number) => number): EpochTaskSet {

@@ -22,6 +22,7 @@ import {
 } from '@skarab/protocol';
 import {
   type ConfiguredSubtopology,
+  DescriptionStatus,
   type Subtopology,
   sortedTaskIds,
   type TaskSet,
@@ -34,10 +35,12 @@ import { wrongGroup } from '../rejections.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import { StreamsGroup } from './streams-group.ts';
 import type { StreamsMember } from './streams-member.ts';
+import { NO_OFFSETS } from './task-offsets.ts';
 
 export function describeStreamsGroup(
-  { registry }: Pick<ShardDependencies, 'registry'>,
+  { registry, groupConfigs }: Pick<ShardDependencies, 'registry' | 'groupConfigs'>,
   groupId: string,
+  includesDescription: boolean,
 ): DescribedGroup {
   const group = registry.getCommitted(groupId);
   if (!(group instanceof StreamsGroup)) {
@@ -48,14 +51,19 @@ export function describeStreamsGroup(
   const topology = group.topology.getCommitted();
   if (topology === null) return newDescribedGroup({ groupId, errorCode: ErrorCode.UNKNOWN_SERVER_ERROR });
 
+  const description = includesDescription ? group.description.read() : null;
+  const status = description === null ? DescriptionStatus.NOT_STORED : DescriptionStatus.AVAILABLE;
   return newDescribedGroup({
     groupId,
+    assignorName: groupConfigs.streams(groupId).assignorName,
+    topologyDescription: description,
+    topologyDescriptionStatus: includesDescription ? status : DescriptionStatus.NOT_REQUESTED,
     groupState: group.stateName,
     groupEpoch: group.epoch.getCommitted().epoch,
     assignmentEpoch: group.target.getCommitted().epoch,
     topology: describeTopology(group, topology),
     members: [...group.members.committedEntries()].map(([memberId, member]) =>
-      describeMember(member, group.targets.getCommitted(memberId)),
+      describeMember(member, group.targets.getCommitted(memberId), group.reportedOffsets.get(memberId)),
     ),
   });
 }
@@ -97,7 +105,11 @@ function describeTopics(topics: readonly TopicInfo[]) {
   }));
 }
 
-function describeMember(member: StreamsMember, target: Tasks | undefined): DescribedMember {
+function describeMember(
+  member: StreamsMember,
+  target: Tasks | undefined,
+  { offsets, endOffsets } = NO_OFFSETS,
+): DescribedMember {
   const { memberId, memberEpoch, instanceId, rackId, clientId, clientHost, processId, topologyEpoch } = member;
   const { assigned, userEndpoint, clientTags } = member;
   return newDescribedMember({
@@ -111,6 +123,8 @@ function describeMember(member: StreamsMember, target: Tasks | undefined): Descr
     topologyEpoch,
     userEndpoint: userEndpoint && newEndpoint({ ...userEndpoint }),
     clientTags: inHashOrder([...clientTags.keys()]).map((key) => ({ key, value: clientTags.get(key)! })),
+    taskOffsets: [...offsets],
+    taskEndOffsets: [...endOffsets],
     assignment: describeTasks({ ...assigned, active: withoutEpochs(assigned.active) }),
     targetAssignment: target === undefined ? newAssignment() : describeTasks(target),
   });

@@ -4,7 +4,7 @@
  * Source: org.apache.kafka.coordinator.group.streams.topics.EndpointToPartitionsManager.
  */
 
-import { grownCapacity, hashOrder, inHashOrder, intHashCode } from '@skarab/base/java';
+import { inHashOrder } from '@skarab/base/java';
 import {
   type EndpointToPartitions,
   newEndpointToPartitions,
@@ -12,7 +12,13 @@ import {
   newStreamsGroupHeartbeatResponseTopicPartition,
   type StreamsGroupHeartbeatResponseTopicPartition,
 } from '@skarab/protocol';
-import { type ConfiguredTopology, sourcesOf, type TaskSet, withoutEpochs } from '@skarab/protocol/streams';
+import {
+  type ConfiguredTopology,
+  mergedTaskSets,
+  sourcesOf,
+  type TaskSet,
+  withoutEpochs,
+} from '@skarab/protocol/streams';
 import type { ClusterImage } from '../metadata/cluster-image.ts';
 import type { StreamsGroup } from './streams-group.ts';
 import type { StreamsMember } from './streams-member.ts';
@@ -27,12 +33,12 @@ export function partitionsByEndpoint(
   topology: ConfiguredTopology,
   image: ClusterImage,
 ): EndpointToPartitions[] | null {
-  const others = group.orderedMembers().filter(({ memberId }) => memberId !== member.memberId);
+  const others = group.membersWith(member).filter(({ memberId }) => memberId !== member.memberId);
   const endpoints: EndpointToPartitions[] = [];
   for (const { userEndpoint, assigned } of [...others, member]) {
     if (userEndpoint === null) continue;
     const activePartitions = partitionsOf(withoutEpochs(assigned.active), topology, image);
-    const standbyPartitions = partitionsOf(assigned.standby, topology, image);
+    const standbyPartitions = partitionsOf(mergedTaskSets(assigned.standby, assigned.warmup), topology, image);
     if (activePartitions === null || standbyPartitions === null) return null;
     const endpoint = newStreamsGroupHeartbeatResponseEndpoint({ ...userEndpoint });
     endpoints.push(newEndpointToPartitions({ userEndpoint: endpoint, activePartitions, standbyPartitions }));
@@ -53,9 +59,9 @@ function partitionsOf(
     for (const topic of inHashOrder([...new Set(sourcesOf(configured.subtopology))])) {
       const count = image.topicByName(topic)?.partitionCount;
       if (count === undefined) return null;
-      const partitions = hashOrder([...partitionSet], intHashCode, grownCapacity(partitionSet.size));
-      if (count < partitions.length) partitions.sort((a, b) => a - b).splice(count);
-      all.push(newStreamsGroupHeartbeatResponseTopicPartition({ topic, partitions }));
+      // A subtopology has as many tasks as its largest topic has partitions.
+      const partitions = [...partitionSet].filter((partition) => partition < count).sort((a, b) => a - b);
+      if (partitions.length > 0) all.push(newStreamsGroupHeartbeatResponseTopicPartition({ topic, partitions }));
     }
   }
 

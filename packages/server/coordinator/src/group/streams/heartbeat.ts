@@ -17,6 +17,7 @@ import {
 import {
   hashOrderedTaskIds,
   isSameEpochTasks,
+  isSameTasks,
   StreamsStatus,
   type Tasks,
   type TopologyStatus,
@@ -27,20 +28,21 @@ import { decided, type Rejection, rejected, type Verdict } from '../../runtime/d
 import type { GroupRequestContext, StreamsHeartbeatResult } from '../group-requests.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { streamsCurrentRecord, streamsMemberRecord } from '../records/streams-group-records.ts';
-import { unknownMember, wrongGroup } from '../rejections.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import { nextTasks } from './current-tasks.ts';
 import { partitionsByEndpoint } from './endpoints.ts';
-import { fenceStreamsMember } from './fence.ts';
 import { findStreamsMember, streamsGroupToJoin } from './group-to-join.ts';
+import { leaveStreamsGroup } from './leave.ts';
 import {
   awaitTaskRevocation,
   endTaskRevocation,
   renewStreamsSession,
   type StreamsSessionDependencies,
 } from './sessions.ts';
-import { StreamsGroup } from './streams-group.ts';
+import type { StreamsGroup } from './streams-group.ts';
 import {
+  hasSameAssignorInputs,
+  hasSameEndpoint,
   isSameStreamsMember,
   isStreamsReconciledTo,
   type StreamsMember,
@@ -51,6 +53,9 @@ import { updateTopology } from './update-topology.ts';
 
 /** The shard dependencies that are needed to decide streams group heartbeats. */
 type StreamsHeartbeatDependencies = StreamsSessionDependencies & Pick<ShardDependencies, 'config' | 'topics'>;
+/** The largest 64-bit value. As a number, it is rounded up. */
+const MAX_LAG = 2n ** 63n - 1n;
+
 /** Decides a heartbeat whose fields have already been validated. */
 export function streamsGroupHeartbeat(
   deps: StreamsHeartbeatDependencies,
@@ -58,20 +63,7 @@ export function streamsGroupHeartbeat(
   request: StreamsGroupHeartbeatRequest,
   nowMs: number,
 ): Verdict<StreamsHeartbeatResult, GroupRecord> {
-  return request.memberEpoch < 0 ? leaveGroup(deps, request) : stayInGroup(deps, context, request, nowMs);
-}
-
-function leaveGroup(
-  deps: StreamsSessionDependencies,
-  { groupId, memberId, memberEpoch, shutdownApplication }: StreamsGroupHeartbeatRequest,
-): Verdict<StreamsHeartbeatResult, GroupRecord> {
-  const group = deps.registry.get(groupId);
-  if (!(group instanceof StreamsGroup)) return wrongGroup(group, groupId, 'streams');
-  if (shutdownApplication) group.requestShutdown(memberId);
-  const member = group.members.get(memberId);
-  if (member === undefined) return unknownMember(groupId, memberId);
-  const response = newStreamsGroupHeartbeatResponse({ memberId, memberEpoch, status: [] });
-  return fenceStreamsMember(deps, group, member, { response, topicsToCreate: [] });
+  return request.memberEpoch < 0 ? leaveStreamsGroup(deps, request) : stayInGroup(deps, context, request, nowMs);
 }
 
 function stayInGroup(
@@ -82,18 +74,21 @@ function stayInGroup(
 ): Verdict<StreamsHeartbeatResult, GroupRecord> {
   const { groupId, memberEpoch, memberId } = request;
   const records: GroupRecord[] = [];
-  const group = streamsGroupToJoin(deps, groupId, memberEpoch === 0, records);
+  const group = streamsGroupToJoin(deps, request, records);
   if ('kind' in group) return group;
-  const before = findStreamsMember(group, request);
+  const before = findStreamsMember(group, request, records);
   if ('kind' in before) return before;
   const after = memberAfter(before, context, request);
-  const hasChanged = !isSameStreamsMember(after, before);
-  if (hasChanged) records.push(streamsMemberRecord(groupId, after));
+  const isUpdated = !isSameStreamsMember(after, before);
+  if (isUpdated) records.push(streamsMemberRecord(groupId, after));
+  // A static member often returns with another host or client ID, which must not cause a rebalance.
+  const hasChanged =
+    (request.instanceId === null ? isUpdated : !hasSameAssignorInputs(after, before)) || missesTarget(group, after);
 
   const status: TopologyStatus[] = [];
   const update = updateTopology(deps, { group, member: after, hasChanged, request }, records, status);
   if ('kind' in update) return update;
-  const { topology, groupEpoch, standbyCount } = update;
+  const { topology, groupEpoch, standbyCount, topologyEpoch } = update;
   awaitInitialMembers(deps, group, nowMs);
   const change = { group, groupEpoch, member: after, topology, standbyCount };
   const target = maybeUpdateTargetTasks(deps, change, records, status, nowMs);
@@ -103,25 +98,32 @@ function stayInGroup(
   if (request.shutdownApplication) group.requestShutdown(memberId);
 
   const { problem, topicsToCreate } = topology;
-  const hasNewTasks = memberEpoch === 0 || !isSameEpochTasks(before.assigned, next.assigned);
-  if (hasNewTasks && next.userEndpoint !== null) group.endpointEpoch++;
+  const haveTasksChanged = !isSameEpochTasks(before.assigned, next.assigned);
+  if (!hasSameEndpoint(before, next) || (haveTasksChanged && next.userEndpoint !== null)) group.endpointEpoch++;
   const needsEndpoints = group.endpointEpoch !== request.endpointInformationEpoch;
   const endpoints = needsEndpoints ? partitionsByEndpoint(group, next, topology, deps.topics.image) : [];
   if (endpoints === null) return rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
 
   if (problem !== null) status.push(problem);
-  if (group.shutdownRequester !== null)
-    status.push({
-      code: StreamsStatus.SHUTDOWN_APPLICATION,
-      detail: `Streams group member ${group.shutdownRequester} encountered a fatal error and requested a shutdown for the entire application.`,
-    });
+  const config = deps.groupConfigs.streams(groupId);
+  // Clients of version 0 fail on a status that they do not know.
+  const isVersion1 = context.apiVersion >= 1;
+  status.push(...shutdownStatus(group), ...tagsStatus(next, isVersion1 ? config.requiredTags : []));
+  const wantsDescription =
+    isVersion1 &&
+    deps.config.streamsDescriptionPlugin !== '' &&
+    next.topologyEpoch >= topologyEpoch &&
+    group.epoch.get().failedDescriptionTopologyEpoch !== topologyEpoch;
 
   const response = newStreamsGroupHeartbeatResponse({
     memberId,
     memberEpoch: next.memberEpoch,
-    heartbeatIntervalMs: deps.groupConfigs.streams(groupId).heartbeatIntervalMs,
+    heartbeatIntervalMs: config.heartbeatIntervalMs,
+    taskOffsetIntervalMs: config.taskOffsetIntervalMs,
+    acceptableRecoveryLag: config.acceptableRecoveryLag >= 2 ** 63 ? MAX_LAG : BigInt(config.acceptableRecoveryLag),
+    topologyDescriptionRequired: wantsDescription && group.description.ask(nowMs),
     status: status.map(({ code, detail }) => ({ statusCode: code, statusDetail: detail })),
-    ...(hasNewTasks ? taskFieldsOf(next) : {}),
+    ...(memberEpoch === 0 || haveTasksChanged ? taskFieldsOf(next) : {}),
     partitionsByUserEndpoint: needsEndpoints ? endpoints : null,
     // A new group reports endpoint epoch 0. This heartbeat has changed only a temporary group object, and replay
     // creates a fresh group whose endpoint epoch is 0.
@@ -131,7 +133,31 @@ function stayInGroup(
 }
 
 /**
- * Returns the member with the request's fields applied. A null field in the request means that the field is unchanged.
+ * Whether the member has finished reconciling, but lacks its target tasks. A JVM coordinator can leave a member in this
+ * state, between two steps towards the target. Only a new epoch makes the member move on.
+ */
+function missesTarget(group: StreamsGroup, member: StreamsMember): boolean {
+  const { assigned, memberId } = member;
+  if (!isStreamsReconciledTo(member, group.groupEpoch)) return false;
+  return !isSameTasks({ ...assigned, active: withoutEpochs(assigned.active) }, group.targetOf(memberId));
+}
+
+function shutdownStatus({ shutdownRequester }: StreamsGroup): TopologyStatus[] {
+  if (shutdownRequester === null) return [];
+  const detail = `Streams group member ${shutdownRequester} encountered a fatal error and requested a shutdown for the entire application.`;
+  return [{ code: StreamsStatus.SHUTDOWN_APPLICATION, detail }];
+}
+
+function tagsStatus({ clientTags }: StreamsMember, requiredTags: readonly string[]): TopologyStatus[] {
+  const missing = requiredTags.filter((tag) => !clientTags.has(tag));
+  if (missing.length === 0) return [];
+  const detail = `Missing required client tags for rack-aware standby assignment: [${missing.join(', ')}]. Configure them via 'client.tag.<tagKey>' in your Streams config.`;
+  return [{ code: StreamsStatus.MISSING_CLIENT_TAGS, detail }];
+}
+
+/**
+ * Returns the member with the request's fields applied. A null field in the request means that the field is unchanged,
+ * except for the endpoint of a joining member.
  */
 function memberAfter(
   before: StreamsMember,
@@ -139,8 +165,10 @@ function memberAfter(
   request: StreamsGroupHeartbeatRequest,
 ): StreamsMember {
   const { rebalanceTimeoutMs, topology, userEndpoint, clientTags } = request;
+  const oldEndpoint = request.memberEpoch === 0 ? null : before.userEndpoint;
   return {
     ...before,
+    instanceId: request.instanceId ?? before.instanceId,
     rackId: request.rackId ?? before.rackId,
     rebalanceTimeoutMs: rebalanceTimeoutMs === -1 ? before.rebalanceTimeoutMs : rebalanceTimeoutMs,
     topologyEpoch: topology?.epoch ?? before.topologyEpoch,
@@ -148,7 +176,7 @@ function memberAfter(
     clientHost,
     processId: request.processId ?? before.processId,
     clientTags: clientTags === null ? before.clientTags : new Map(clientTags.map(({ key, value }) => [key, value])),
-    userEndpoint: userEndpoint === null ? before.userEndpoint : { host: userEndpoint.host, port: userEndpoint.port },
+    userEndpoint: userEndpoint === null ? oldEndpoint : { host: userEndpoint.host, port: userEndpoint.port },
   };
 }
 

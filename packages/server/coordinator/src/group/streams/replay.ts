@@ -53,8 +53,16 @@ export function replayStreamsGroupRecord(deps: ReplayDependencies, record: Strea
 function replayEpoch(deps: ReplayDependencies, group: StreamsGroup, { value }: RecordOf<'streamsGroupMetadata'>): void {
   if (value !== null) {
     const { epoch, metadataHash, validatedTopologyEpoch, lastAssignmentConfigs } = value;
+    const { storedDescriptionTopologyEpoch, failedDescriptionTopologyEpoch } = value;
     const assignmentConfigs = new Map((lastAssignmentConfigs ?? []).map((config) => [config.key, config.value]));
-    group.epoch.set({ epoch, metadataHash, validatedTopologyEpoch, assignmentConfigs });
+    group.epoch.set({
+      epoch,
+      metadataHash,
+      validatedTopologyEpoch,
+      assignmentConfigs,
+      storedDescriptionTopologyEpoch,
+      failedDescriptionTopologyEpoch,
+    });
     return;
   }
   removeGroup(deps, group.groupId);

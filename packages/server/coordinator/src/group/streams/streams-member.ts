@@ -125,16 +125,27 @@ export function isStreamsReconciledTo(member: StreamsMember, targetEpoch: number
   return member.state === StreamsMemberState.STABLE && member.memberEpoch === targetEpoch;
 }
 
+/** Whether the members are equal in all that an assignor may use to place tasks. */
+export function hasSameAssignorInputs(a: StreamsMember, b: StreamsMember): boolean {
+  return (
+    a.topologyEpoch === b.topologyEpoch &&
+    a.rackId === b.rackId &&
+    a.processId === b.processId &&
+    a.clientTags.size === b.clientTags.size &&
+    [...a.clientTags].every(([key, tag]) => b.clientTags.get(key) === tag)
+  );
+}
+
+export function hasSameEndpoint({ userEndpoint: a }: StreamsMember, { userEndpoint: b }: StreamsMember): boolean {
+  return a?.host === b?.host && a?.port === b?.port;
+}
+
 export function isSameStreamsMember(a: StreamsMember, b: StreamsMember): boolean {
   return (
     a === b ||
     (hasSameFields(a, b) &&
-      a.topologyEpoch === b.topologyEpoch &&
-      a.processId === b.processId &&
-      a.userEndpoint?.host === b.userEndpoint?.host &&
-      a.userEndpoint?.port === b.userEndpoint?.port &&
-      a.clientTags.size === b.clientTags.size &&
-      [...a.clientTags].every(([key, tag]) => b.clientTags.get(key) === tag) &&
+      hasSameAssignorInputs(a, b) &&
+      hasSameEndpoint(a, b) &&
       isSameEpochTasks(a.assigned, b.assigned) &&
       isSameEpochTasks(a.pendingRevocation, b.pendingRevocation))
   );

@@ -15,6 +15,7 @@ import {
   StreamsStatus,
   type Tasks,
   type TopologyStatus,
+  withoutEpochs,
 } from '@skarab/protocol/streams';
 import { type Decision, decided, nothing } from '../../runtime/decision.ts';
 import type { GroupRecord } from '../records/group-record.ts';
@@ -75,7 +76,9 @@ export function maybeUpdateTargetTasks(
     return { epoch, tasks: NO_TASKS };
   }
 
-  const current = { epoch, tasks: member === null ? NO_TASKS : group.targetOf(member.memberId) };
+  // A static member has the target of its predecessor, whose replacement has not been replayed yet.
+  const formerId = member && (group.staticMember(member.instanceId) ?? member).memberId;
+  const current = { epoch, tasks: formerId === null ? NO_TASKS : group.targetOf(formerId) };
   if (epoch >= groupEpoch) return current;
   if (!isNextTargetDue(last, deps.groupConfigs.streams(groupId).assignmentIntervalMs, nowMs)) {
     delayed('assignment interval');
@@ -84,7 +87,7 @@ export function maybeUpdateTargetTasks(
 
   const targets = newTargets(change);
   for (const [memberId, tasks] of targets) {
-    const old = group.targets.get(memberId);
+    const old = group.targets.get(memberId === member?.memberId ? formerId! : memberId);
     if (old === undefined || !isSameTasks(old, tasks)) records.push(streamsTargetRecord(groupId, memberId, tasks));
   }
 
@@ -95,18 +98,17 @@ export function maybeUpdateTargetTasks(
 
 function newTargets({ group, member, topology, standbyCount }: StreamsChange): Map<string, Tasks> {
   const members = new JavaHashMap<string, StreamsMember>(javaHashCode);
-  for (const one of group.orderedMembers()) members.put(one.memberId, one);
-  if (member !== null) members.put(member.memberId, member);
+  for (const one of group.membersWith(member)) members.put(one.memberId, one);
   const memberIds = members.keys();
   if (topology.problem !== null || topology.subtopologies === null)
     return new Map(memberIds.map((memberId) => [memberId, NO_TASKS]));
 
   return assignTasks(
-    memberIds.map((memberId) => ({
-      memberId,
-      processId: members.get(memberId)!.processId,
-      target: group.targetOf(memberId),
-    })),
+    memberIds.map((memberId) => {
+      const { processId, assigned } = members.get(memberId)!;
+      const tasks = { ...assigned, active: withoutEpochs(assigned.active) };
+      return { memberId, processId, tasks, offsets: group.reportedOffsets.get(memberId)?.offsets ?? [] };
+    }),
     [...topology.subtopologies].map(([subtopologyId, { taskCount, stateChangelogTopics }]) => ({
       subtopologyId,
       taskCount,

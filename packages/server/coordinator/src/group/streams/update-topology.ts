@@ -29,6 +29,9 @@ import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { StreamsGroup } from './streams-group.ts';
 import type { StreamsMember } from './streams-member.ts';
 import { STANDBY_COUNT } from './target-tasks.ts';
+import { NO_OFFSETS, offsetsAfter } from './task-offsets.ts';
+
+const REQUIRED_TAGS = 'rack.aware.assignment.tags';
 
 /** A heartbeat request, the member that sent it, and the member's group. */
 interface MemberHeartbeat {
@@ -41,6 +44,7 @@ interface MemberHeartbeat {
 /** The state of the group after the heartbeat. */
 interface GroupAfter {
   readonly topology: ConfiguredTopology;
+  readonly topologyEpoch: number;
   readonly groupEpoch: number;
   readonly standbyCount: number;
 }
@@ -80,22 +84,31 @@ export function updateTopology(
   const isReady = configured.problem === null;
   const invalid = isReady ? validateKnownTasks(configured, request) : null;
   if (invalid !== null) return invalid;
+  if (request.taskOffsets !== null || request.taskEndOffsets !== null) {
+    const offsets = offsetsAfter(group.reportedOffsets.get(member.memberId) ?? NO_OFFSETS, request, topology);
+    if ('kind' in offsets) return offsets;
+    group.reportOffsets(member.memberId, offsets);
+  }
 
   const validatedTopologyEpoch = isReady ? topology.epoch : -1;
-  const standbyCount = deps.groupConfigs.streams(groupId).standbyCount;
+  const { standbyCount, requiredTags } = deps.groupConfigs.streams(groupId);
+  const assignmentConfigs = new Map([[STANDBY_COUNT, String(standbyCount)]]);
+  if (requiredTags.length > 0) assignmentConfigs.set(REQUIRED_TAGS, requiredTags.join(','));
+  const after = { topology: configured, topologyEpoch: topology.epoch, standbyCount };
   const isBumped =
     hasChanged ||
     haveTopicsChanged ||
     validatedTopologyEpoch !== before.validatedTopologyEpoch ||
-    before.assignmentConfigs.get(STANDBY_COUNT) !== String(standbyCount);
-  if (!isBumped) return { topology: configured, groupEpoch: before.epoch, standbyCount };
+    [STANDBY_COUNT, REQUIRED_TAGS].some((key) => before.assignmentConfigs.get(key) !== assignmentConfigs.get(key));
+  if (!isBumped) return { ...after, groupEpoch: before.epoch };
 
   const epoch = before.epoch + 1;
-  const assignmentConfigs = new Map([[STANDBY_COUNT, String(standbyCount)]]);
-  records.push(streamsEpochRecord(groupId, { epoch, metadataHash, validatedTopologyEpoch, assignmentConfigs }));
+  records.push(
+    streamsEpochRecord(groupId, { ...before, epoch, metadataHash, validatedTopologyEpoch, assignmentConfigs }),
+  );
   deps.logger.info({ groupId, groupEpoch: epoch, validatedTopologyEpoch }, 'bumped the epoch of the streams group');
   group.onMetadataRefreshed(epoch);
-  return { topology: configured, groupEpoch: epoch, standbyCount };
+  return { ...after, groupEpoch: epoch };
 }
 
 /**
