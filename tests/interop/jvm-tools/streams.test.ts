@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually } from '../../harness/eventually.ts';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
+import { KEEPS_DESCRIPTIONS } from '../../harness/streams/shop.ts';
 import { scratchDirectory, testOnBoth } from '../harness.ts';
 import { compareWithJvm, type Session } from './transcript.ts';
 import { WordCount } from './word-count.ts';
@@ -117,6 +118,7 @@ test('kafka-streams-groups.sh works as with JVM Kafka', (t) => {
     await groups('--describe --group words --state');
     await groups('--describe --group words --state --verbose');
     await groups('--describe --group words --offsets');
+    await groups('--describe --group words --topology');
     await groups('--describe --group nobody');
     await groups('--delete --group words');
     await groups('--reset-offsets --group words --input-topic lines --to-earliest --execute');
@@ -133,5 +135,8 @@ test('kafka-streams-groups.sh works as with JVM Kafka', (t) => {
     await groups('--list');
   };
 
-  return compareWithJvm(t, script, { needs: ['StreamsGroupHeartbeat', 'StreamsGroupDescribe'], properties: quick });
+  return compareWithJvm(t, script, {
+    needs: ['StreamsGroupHeartbeat', 'StreamsGroupDescribe'],
+    properties: { ...quick, ...KEEPS_DESCRIPTIONS },
+  });
 });

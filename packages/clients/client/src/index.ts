@@ -49,6 +49,7 @@ export type {
   SharePartitionOffset,
 } from './admin/share-groups.ts';
 export type {
+  DescribeStreamsOptions,
   StreamsAssignment,
   StreamsGroupDescription,
   StreamsGroupMember,
@@ -57,6 +58,7 @@ export type {
   StreamsTaskOffset,
   StreamsTasks,
 } from './admin/streams-groups.ts';
+export type { StreamsTopologyDescription, StreamsTopologyNode } from './admin/streams-topology.ts';
 export type {
   ChangeOptions,
   ConfigValues,

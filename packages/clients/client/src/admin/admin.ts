@@ -32,7 +32,7 @@ import type { ElectionType, OngoingReassignment, Reassignment, ReassignmentOptio
 import type { QuotaOptions } from './routes.ts';
 import type { ScramChange, ScramUser } from './scram-credentials.ts';
 import type { ListedShareGroupOffsets, ShareGroupDescription } from './share-groups.ts';
-import type { StreamsGroupDescription } from './streams-groups.ts';
+import type { DescribeStreamsOptions, StreamsGroupDescription } from './streams-groups.ts';
 import type {
   ChangeOptions,
   CreatedTopic,
@@ -251,7 +251,7 @@ export class Admin implements AsyncDisposable {
   /** Returns the state, topology and members of Kafka Streams groups. */
   describeStreamsGroups<Groups extends OneOrMany<string>>(
     groupIds: Groups,
-    options: DescribeOptions & CallLimits = {},
+    options: DescribeStreamsOptions & CallLimits = {},
   ): Promise<ResultFor<Groups, StreamsGroupDescription>> {
     return this.#each('cannot describe group', groupIds, options, 'describeStreamsGroups');
   }

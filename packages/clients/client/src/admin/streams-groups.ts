@@ -19,7 +19,19 @@ import { coordinatorAt, type DescribedGroup, type DescribedMember } from './cons
 import type { Outcomes } from './outcomes.ts';
 import { errorIn } from './response-errors.ts';
 import { requestFromCoordinators } from './routes.ts';
+import { type StreamsTopologyDescription, topologyDescriptionOf } from './streams-topology.ts';
 import type { DescribeOptions } from './topics.ts';
+
+/** The options of `Admin.describeStreamsGroups`. */
+export interface DescribeStreamsOptions extends DescribeOptions {
+  /**
+   * Fills `topologyDescription` in the result. Brokers before Kafka 4.4 fail with UNSUPPORTED_VERSION. Default: false.
+   */
+  readonly includeTopologyDescription?: boolean | undefined;
+}
+
+/** Indexed by the status on the wire. */
+const DESCRIPTION_STATUSES = ['NOT_REQUESTED', 'NOT_STORED', 'ERROR', 'AVAILABLE'] as const;
 
 /** A topic that the application creates itself. */
 export interface StreamsInternalTopic {
@@ -92,7 +104,7 @@ export interface StreamsGroupMember extends DescribedMember {
   readonly processId: string;
   /** Where other members can query the state; null if that is not configured. */
   readonly userEndpoint: Address | null;
-  /** The member's `client.tag.*` settings. The assignor uses them to spread standby tasks over racks. */
+  /** The member's `client.tag.*` settings, which an assignor may use to spread standby tasks over racks. */
   readonly clientTags: Readonly<Record<string, string>>;
   /** How far the member has restored or written the changelogs of each task. */
   readonly taskOffsets: readonly StreamsTaskOffset[];
@@ -116,6 +128,15 @@ export interface StreamsGroupDescription extends DescribedGroup {
   readonly topologyEpoch: number;
   /** The parts of the topology, each with its own tasks. */
   readonly subtopologies: readonly StreamsSubtopology[];
+  /** The assignor that will compute the next assignment (KIP-1357), or null if the broker is older than Kafka 4.4. */
+  readonly assignor: string | null;
+  /** The processors and stores of the topology, or null unless `topologyDescriptionStatus` is `AVAILABLE`. */
+  readonly topologyDescription: StreamsTopologyDescription | null;
+  /**
+   * `NOT_STORED` means that the brokers lack `group.streams.topology.description.plugin.class`, or that no member has
+   * sent a description yet. With `ERROR`, the broker's log has the reason.
+   */
+  readonly topologyDescriptionStatus: 'NOT_REQUESTED' | 'NOT_STORED' | 'ERROR' | 'AVAILABLE';
   /** The stream threads that are in the group now. */
   readonly members: readonly StreamsGroupMember[];
 }
@@ -127,10 +148,10 @@ export interface StreamsGroupDescription extends DescribedGroup {
 export function describeStreamsGroups(
   access: AdminCluster,
   groupIds: readonly string[],
-  { includeAuthorizedOperations = false }: DescribeOptions = {},
+  { includeAuthorizedOperations = false, includeTopologyDescription = false }: DescribeStreamsOptions = {},
 ): Promise<Outcomes<StreamsGroupDescription>> {
   return requestFromCoordinators(access, CoordinatorType.GROUP, groupIds, async (nodeId, those) => {
-    const request = { groupIds: [...those], includeAuthorizedOperations, includeTopologyDescription: false };
+    const request = { groupIds: [...those], includeAuthorizedOperations, includeTopologyDescription };
     const { groups } = await access.sendOnce(nodeId, streamsGroupDescribeApi, request);
     return new Map(groups.map((group) => [group.groupId, errorIn(group) ?? descriptionOf(access, nodeId, group)]));
   });
@@ -151,6 +172,9 @@ function descriptionOf(
     topologyEpoch: topology.epoch,
     coordinator: coordinatorAt(cluster, nodeId),
     subtopologies: (topology.subtopologies ?? []).map(subtopologyOf),
+    assignor: group.assignorName,
+    topologyDescription: group.topologyDescription && topologyDescriptionOf(group.topologyDescription),
+    topologyDescriptionStatus: DESCRIPTION_STATUSES[group.topologyDescriptionStatus] ?? 'ERROR',
     members: members.map(memberOf),
     authorizedOperations: authorizedOperations(group.authorizedOperations),
   };

@@ -13,7 +13,7 @@ import { CoordinatorChannel, CoordinatorType, isCoordinatorGone } from '@skarab/
 import { type DescribeGroupsResponse, describeGroupsApi, isRetriable } from '@skarab/protocol';
 import type { AssignedTask } from '../core/runtime/assignment.ts';
 import { ClassicMember, type ClassicPorts } from '../core/runtime/classic-member.ts';
-import type { GroupCall, GroupMember, MemberDescription } from '../core/runtime/group-member.ts';
+import type { Departure, GroupCall, GroupMember, MemberDescription } from '../core/runtime/group-member.ts';
 import { StreamsMember } from '../core/runtime/streams-member.ts';
 import type { Plan } from '../core/topology/plan.ts';
 import type { StreamsConfig } from './streams-options.ts';
@@ -65,6 +65,7 @@ export class GroupSession {
       localStates,
       forgetCoordinator: () => this.#coordinator.forget(),
       onWaiting: (message) => telemetry.report({ type: 'waiting', message }),
+      onWarning: (code, message) => telemetry.warn(code, message),
       onOtherProtocol: () => this.#chooseAgain(),
     };
     const incarnation = randomUuid((length) => context.random.bytes(length));
@@ -73,7 +74,10 @@ export class GroupSession {
       .map(({ id }) => id);
     this.#isStateful = statefulSubtopologies.length > 0;
     this.#members = {
-      streams: new StreamsMember(description, ports, this.#isStateful),
+      streams: new StreamsMember(description, ports, {
+        isStateful: this.#isStateful,
+        topologyDescription: config.topologyDescriptionPush ? plan.description : undefined,
+      }),
       classic: new ClassicMember(description, { ...config, incarnation, statefulSubtopologies }, ports),
     };
     this.member = this.#members[config.groupProtocol === 'classic' ? 'classic' : 'streams'];
@@ -157,15 +161,20 @@ export class GroupSession {
 
   /** Ends the membership as `leaveGroup` says. After a fatal error, the member always leaves. Never rejects. */
   async leave(isClean: boolean): Promise<void> {
-    const { leaveGroup, engine } = this.#dependencies.config;
-    const mayReturn = isClean && leaveGroup === 'auto' && engine === 'sqlite' && this.#isStateful;
-    const stays = isClean && leaveGroup === 'never';
     this.#phase = 'left';
-    if (this.#coordinator.nodeId !== undefined && !stays) {
+    if (this.#coordinator.nodeId !== undefined) {
       await this.#sent;
-      for (const call of this.member.leave(mayReturn)) await this.#send({ ...call, timeoutMs: LEAVE_TIMEOUT_MS });
+      const departure = isClean ? this.#departure() : 'for-good';
+      for (const call of this.member.leave(departure)) await this.#send({ ...call, timeoutMs: LEAVE_TIMEOUT_MS });
     }
     this.#loop.close();
+  }
+
+  #departure(): Departure {
+    const { leaveGroup, engine, groupInstanceId } = this.#dependencies.config;
+    if (leaveGroup !== 'auto') return leaveGroup === 'never' ? 'restart' : 'for-good';
+    if (groupInstanceId !== undefined) return 'restart';
+    return engine === 'sqlite' && this.#isStateful ? 'may-return' : 'for-good';
   }
 
   /**

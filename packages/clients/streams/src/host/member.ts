@@ -179,6 +179,8 @@ export class Member {
     const description = {
       ...engine.identity,
       groupId: config.applicationId,
+      instanceId: config.groupInstanceId ?? null,
+      clientTags: Object.entries(config.clientTags ?? {}).map(([key, value]) => ({ key, value })),
       rackId: clientRack === '' ? null : clientRack,
       rebalanceTimeoutMs: config.rebalanceTimeoutMs,
       topology: heartbeatTopology(plan, config.replicationFactor),

@@ -52,7 +52,10 @@ export type WarningCode =
   | 'STREAM_TIME_LOST'
   | 'DEPENDS_ON_TIMING'
   | 'SORTED_RECORDS_LEFT'
-  | 'TOMBSTONES_MISSED';
+  | 'TOMBSTONES_MISSED'
+  | 'MISSING_CLIENT_TAGS'
+  | 'NO_STATIC_MEMBERS'
+  | 'DESCRIPTION_NOT_STORED';
 
 /** Something that has happened in a running application. `message` is a sentence for a log. */
 export type StreamsEvent = { readonly message: string } & (

@@ -3,6 +3,7 @@ import { ConfigError, reasonInvalidTopicName } from '@skarab/base';
 import type { ConsumerOptions, ProducerOptions } from '@skarab/client';
 import { checkNames } from '@skarab/client/internal';
 import { resolveSettings } from '@skarab/config/settings';
+import { CLOSED_TAG } from '../core/runtime/closed-members.ts';
 import type { ErrorHandler } from '../core/task/task-ports.ts';
 import type { StreamsEvent } from './streams-events.ts';
 import { type StreamsSettingOptions, type StreamsSettings, streamsSettings } from './streams-settings.ts';
@@ -43,6 +44,11 @@ export interface StreamsOptions extends StreamsSettingOptions {
    * it throws or rejects, the application stops.
    */
   readonly onEvent?: ((event: StreamsEvent) => void) | undefined;
+  /**
+   * In a streams group: the member's tags, such as `{ zone: 'a' }`, like Java's `client.tag.*`. Brokers show them, and
+   * can require some.
+   */
+  readonly clientTags?: Readonly<Record<string, string>> | undefined;
   /** Aborting this signal closes the application. */
   readonly signal?: AbortSignal | undefined;
   /** Producer options for batching, compression and timeouts. */
@@ -59,7 +65,7 @@ export type StreamsConfig = StreamsSettings & Omit<StreamsOptions, keyof Streams
  * @throws ConfigError
  */
 export function streamsConfig(options: StreamsOptions): StreamsConfig {
-  const own = ['applicationId', 'onError', 'onEvent', 'signal', 'producer', 'consumer'];
+  const own = ['applicationId', 'onError', 'onEvent', 'clientTags', 'signal', 'producer', 'consumer'];
   checkNames([...Object.keys(streamsSettings), ...own], { ...options });
   const applicationId = options?.applicationId;
   if (typeof applicationId !== 'string') throw new ConfigError('applicationId', null, '', 'applicationId is missing');
@@ -67,6 +73,7 @@ export function streamsConfig(options: StreamsOptions): StreamsConfig {
     throw new ConfigError('applicationId', applicationId, "must consist of letters, digits, '.', '_' and '-'");
   checkNames(PRODUCER_OPTIONS, { ...options.producer });
   checkNames(CONSUMER_OPTIONS, { ...options.consumer });
+  checkTags(options.clientTags ?? {});
   const settings = resolveSettings(streamsSettings, options);
   const { guarantee, commitIntervalMs, transactionTimeoutMs } = settings;
   if (guarantee === 'exactly-once' && commitIntervalMs * 2 > transactionTimeoutMs)
@@ -82,4 +89,10 @@ export function streamsConfig(options: StreamsOptions): StreamsConfig {
       `must be less than sessionTimeoutMs, which is ${settings.sessionTimeoutMs}`,
     );
   return { ...options, ...settings };
+}
+
+function checkTags(tags: unknown): void {
+  const isValid = ([key, value]: [string, unknown]): boolean => key !== CLOSED_TAG && typeof value === 'string';
+  if (typeof tags !== 'object' || Array.isArray(tags) || !Object.entries(tags!).every(isValid))
+    throw new ConfigError('clientTags', JSON.stringify(tags), `must be an object of strings, without ${CLOSED_TAG}`);
 }

@@ -3,6 +3,7 @@ import {
   checkedList,
   checkedText,
   choice,
+  flag,
   integer,
   type OptionsOf,
   type Setting,
@@ -43,6 +44,16 @@ export const streamsSettings = {
    * `for-java` is like `always`, and also prepares the offsets for Java's library.
    */
   leaveGroup: choice('', 'auto', ['auto', 'always', 'never', 'for-java']),
+  /**
+   * Makes this a static member, under a name that no other member has. After `close`, its tasks wait for the next
+   * member with this name, at most for the session timeout, unless `leaveGroup` is `always` or `for-java`. In a streams
+   * group, this needs brokers of Kafka 4.4.
+   */
+  groupInstanceId: checkedText('group.instance.id', "letters, digits, '.', '_' and '-'", (id) =>
+    /^[\w.-]{1,249}$/.test(id),
+  ),
+  /** In a streams group: whether to send the topology's description to brokers that ask for it. */
+  topologyDescriptionPush: flag('topology.description.push.enabled', true),
   /** In a classic group: how many other members keep a copy of each task's state. */
   standbyReplicas: integer('num.standby.replicas', 0),
   /**

@@ -9,7 +9,7 @@ import { homedir, tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { seededRandom } from '@skarab/base';
+import { KAFKA_VERSION, seededRandom } from '@skarab/base';
 import { bytes } from '@skarab/client';
 import { type KafkaJvm, runProgram } from '../../../../../tests/harness/kafka-jvm/jvm.ts';
 import { recordedFromJvm } from '../../../../../tests/harness/recordings.ts';
@@ -113,7 +113,9 @@ async function runInJava(jvm: KafkaJvm, input: string): Promise<Record<string, S
   const foreign =
     process.env['SKARAB_INTEROP_DIR'] ??
     join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'skarab/foreign');
-  const classpath = [jvm.classpath, join(foreign, 'streams/kafka-streams-test-utils-4.3.1.jar')].join(delimiter);
+  const classpath = [jvm.classpath, join(foreign, `streams/kafka-streams-test-utils-${KAFKA_VERSION}.jar`)].join(
+    delimiter,
+  );
   const directory = await mkdtemp(join(tmpdir(), 'skarab-streams-'));
 
   try {

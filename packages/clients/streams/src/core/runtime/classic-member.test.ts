@@ -18,6 +18,8 @@ function joined() {
     memberId: '',
     processId: 'here',
     rackId: null,
+    instanceId: null,
+    clientTags: [],
     rebalanceTimeoutMs: 1,
     topology: { epoch: 0, subtopologies: [] },
     userEndpoint: null,
@@ -31,6 +33,7 @@ function joined() {
       localStates: () => [],
       forgetCoordinator() {},
       onWaiting() {},
+      onWarning() {},
       onOtherProtocol() {},
     },
   );

@@ -7,8 +7,8 @@
  * generation 7 with its task, it could commit its old work at offset 150. So a member that has missed a generation
  * drops its tasks.
  *
- * Every member is static (KIP-345), with the process ID of its state directory as the instance ID. A process that
- * restarts after a crash thus replaces its predecessor without waiting for the session timeout.
+ * Every member is static (KIP-345), by default with the process ID of its state directory as the instance ID. A process
+ * that restarts after a crash thus replaces its predecessor without waiting for the session timeout.
  */
 import { Buffer } from 'node:buffer';
 import type { KafkaError } from '@skarab/base';
@@ -30,7 +30,14 @@ import {
   type TaskAssignment,
   type TaskSubscription,
 } from './classic-protocol.ts';
-import { type GroupMember, type GroupStep, type MemberDescription, type MemberPorts, NO_STEP } from './group-member.ts';
+import {
+  type Departure,
+  type GroupMember,
+  type GroupStep,
+  type MemberDescription,
+  type MemberPorts,
+  NO_STEP,
+} from './group-member.ts';
 import { GroupStatus } from './group-status.ts';
 import { TopologyTopics } from './topology-topics.ts';
 
@@ -71,7 +78,8 @@ export class ClassicMember implements GroupMember, GroupProtocol {
   #failure: KafkaError | undefined;
 
   constructor(description: MemberDescription, settings: ClassicSettings, ports: ClassicPorts) {
-    const group = { ...description, ...settings, groupInstanceId: description.processId!, protocolType: 'consumer' };
+    const groupInstanceId = description.instanceId ?? description.processId!;
+    const group = { ...description, ...settings, groupInstanceId, protocolType: 'consumer' };
     this.#description = description;
     this.#settings = settings;
     this.#ports = ports;
@@ -105,8 +113,9 @@ export class ClassicMember implements GroupMember, GroupProtocol {
   }
 
   /** The member leaves even if it may return, because the leader will then assign by what is on its disk. */
-  leave(): MemberCall[] {
-    return this.#reported === undefined ? [] : [this.#membership.remove('the application is being closed')];
+  leave(departure: Departure): MemberCall[] {
+    if (this.#reported === undefined || departure === 'restart') return [];
+    return [this.#membership.remove('the application is being closed')];
   }
 
   prepareJoin(): boolean {

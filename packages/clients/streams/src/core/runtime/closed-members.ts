@@ -1,7 +1,7 @@
 /**
  * Keeps the assignment of a streams group while all its members restart.
  *
- * The coordinator does not know what is on the members' disks. It remembers who had a task only while that member is in
+ * Members do not tell the coordinator what is on their disks. It remembers who had a task only while that member is in
  * the group. So a member with local state does not leave when it closes. It tags itself as closed instead, and:
  *
  * - If other members keep running, they see the tag and remove the closed member, to take over its tasks.
@@ -13,15 +13,15 @@ import type { StreamsGroupDescribeResponse } from '@skarab/protocol';
 
 export type DescribedGroupMember = StreamsGroupDescribeResponse['groups'][number]['members'][number];
 
-const TAG = 'skarab.closed';
+export const CLOSED_TAG = 'skarab.closed';
 
 /** Returns the tags of a closed member. The epoch distinguishes one close from the next. */
 export function closedTags(epoch: number): { key: string; value: string }[] {
-  return [{ key: TAG, value: String(epoch) }];
+  return [{ key: CLOSED_TAG, value: String(epoch) }];
 }
 
 function closureOf({ memberId, clientTags }: DescribedGroupMember): string | undefined {
-  const tag = clientTags.find(({ key }) => key === TAG);
+  const tag = clientTags.find(({ key }) => key === CLOSED_TAG);
   return tag && `${memberId} ${tag.value}`;
 }
 

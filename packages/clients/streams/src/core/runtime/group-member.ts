@@ -13,7 +13,15 @@ import type { AssignedTask } from './assignment.ts';
 /** What a member says about itself when it joins its group. */
 export type MemberDescription = Pick<
   StreamsGroupHeartbeatRequest,
-  'groupId' | 'memberId' | 'processId' | 'rackId' | 'rebalanceTimeoutMs' | 'topology' | 'userEndpoint'
+  | 'groupId'
+  | 'memberId'
+  | 'instanceId'
+  | 'clientTags'
+  | 'processId'
+  | 'rackId'
+  | 'rebalanceTimeoutMs'
+  | 'topology'
+  | 'userEndpoint'
 >;
 
 export interface MemberPorts {
@@ -21,6 +29,7 @@ export interface MemberPorts {
   forgetCoordinator(): void;
   /** Called once for each new reason why the member cannot get tasks yet. */
   onWaiting(reason: string): void;
+  onWarning(code: 'MISSING_CLIENT_TAGS' | 'NO_STATIC_MEMBERS' | 'DESCRIPTION_NOT_STORED', message: string): void;
   /** Called each time the member is rejected because the group's members use another protocol. */
   onOtherProtocol(): void;
 }
@@ -34,6 +43,12 @@ export interface GroupStep {
 }
 
 export const NO_STEP: GroupStep = { calls: [], wakeAtMs: Number.POSITIVE_INFINITY };
+
+/**
+ * How a member leaves. With `may-return`, it has local state that is worth coming back to. With `restart`, its tasks
+ * wait for it.
+ */
+export type Departure = 'for-good' | 'may-return' | 'restart';
 
 export interface GroupMember {
   readonly protocol: 'streams' | 'classic';
@@ -55,9 +70,6 @@ export interface GroupMember {
    * committed.
    */
   onRunning(tasks: readonly AssignedTask[]): void;
-  /**
-   * Yields the requests that end the membership. Send each after the previous one has ended. `mayReturn` means that the
-   * member has local state which is worth coming back to.
-   */
-  leave(mayReturn: boolean): Iterable<MemberCall>;
+  /** Yields the requests that end the membership. Send each after the previous one has ended. */
+  leave(departure: Departure): Iterable<MemberCall>;
 }

@@ -4,6 +4,7 @@
  */
 import { KafkaError } from '@skarab/base';
 import type { StreamsGroupHeartbeatResponseStatus } from '@skarab/protocol';
+import { StreamsStatus } from '@skarab/protocol/streams';
 import type { MemberPorts } from './group-member.ts';
 
 interface FatalStatus {
@@ -56,6 +57,9 @@ const REASONS: Readonly<Record<string, string>> = {
   INCONSISTENT_GROUP_PROTOCOL: OTHER_KIND,
   INVALID_SESSION_TIMEOUT:
     "sessionTimeoutMs must be between the brokers' group.min.session.timeout.ms and group.max.session.timeout.ms",
+  UNRELEASED_INSTANCE_ID: 'another member has its groupInstanceId (stop that member, or give each member its own ID)',
+  FENCED_INSTANCE_ID:
+    'another member has taken over its identity (give each member its own groupInstanceId and state directory)',
   TOPOLOGY_CHANGED: 'its running members have another topology (stop all of them, or choose another applicationId)',
 };
 
@@ -70,25 +74,34 @@ export class GroupStatus {
   /** The error that ends the application, if there is one. */
   error: KafkaError | undefined;
   readonly #applicationId: string;
-  readonly #ports: Pick<MemberPorts, 'onWaiting'>;
+  readonly #ports: Pick<MemberPorts, 'onWaiting' | 'onWarning'>;
   #statusSinceMs = new Map<number, number>();
   #conflictSinceMs: number | undefined;
 
-  constructor(applicationId: string, ports: Pick<MemberPorts, 'onWaiting'>) {
+  constructor(applicationId: string, ports: Pick<MemberPorts, 'onWaiting' | 'onWarning'>) {
     this.#applicationId = applicationId;
     this.#ports = ports;
   }
 
   get isWaiting(): boolean {
-    return this.#statusSinceMs.size > 0;
+    return this.#statusSinceMs.keys().some((code) => code !== StreamsStatus.MISSING_CLIENT_TAGS);
   }
 
   onStatus(status: readonly StreamsGroupHeartbeatResponseStatus[], nowMs: number): void {
     const before = this.#statusSinceMs;
     this.#statusSinceMs = new Map(status.map(({ statusCode }) => [statusCode, before.get(statusCode) ?? nowMs]));
     for (const one of status) {
-      if (!before.has(one.statusCode)) this.#ports.onWaiting(one.statusDetail);
+      if (!before.has(one.statusCode)) this.#announce(one);
       this.error ??= statusError(this.#applicationId, one, nowMs - this.#statusSinceMs.get(one.statusCode)!);
+    }
+  }
+
+  #announce({ statusCode, statusDetail }: StreamsGroupHeartbeatResponseStatus): void {
+    if (statusCode !== StreamsStatus.MISSING_CLIENT_TAGS) this.#ports.onWaiting(statusDetail);
+    else {
+      // The rest of the detail is advice for Java.
+      const [problem] = statusDetail.split('. Configure');
+      this.#ports.onWarning('MISSING_CLIENT_TAGS', `${problem} (set them in the option clientTags)`);
     }
   }
 

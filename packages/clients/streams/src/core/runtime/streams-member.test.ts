@@ -17,12 +17,15 @@ const tasks = (...partitions: number[]) => ({
 });
 
 /** Returns a member that has got task 0 in epoch 1, and a function that responds to its next heartbeat. */
-function joined() {
+function joined(instanceId: string | null = null) {
+  const warnings: string[] = [];
   const description = {
     groupId: 'app',
     memberId: 'me',
     processId: 'here',
     rackId: null,
+    instanceId,
+    clientTags: [],
     rebalanceTimeoutMs: 1,
     topology: null,
     userEndpoint: null,
@@ -30,8 +33,8 @@ function joined() {
   const backoff = new ExponentialBackoff({ initialMs: 1, maxMs: 1 }, seededRandom(1));
   const member = new StreamsMember(
     description,
-    { backoff, forgetCoordinator() {}, onWaiting() {}, onOtherProtocol() {} },
-    false,
+    { backoff, forgetCoordinator() {}, onWaiting() {}, onOtherProtocol() {}, onWarning: (code) => warnings.push(code) },
+    { isStateful: false, topologyDescription: { subtopologies: [], globalStores: [] } },
   );
   let nowMs = 0;
 
@@ -46,7 +49,7 @@ function joined() {
     return call.request as StreamsGroupHeartbeatRequest;
   };
   heartbeat(tasks(0));
-  return { member, next, heartbeat };
+  return { member, next, heartbeat, warnings };
 }
 
 test('reports a task as owned from its assignment until the host has given it up', () => {
@@ -83,4 +86,37 @@ test('looks its assignment up after a response was lost, because the coordinator
     member.target.map(({ partition }) => partition),
     [0, 1],
   );
+});
+
+test('a static member goes on as a dynamic one if its coordinator has no static members', () => {
+  const { member, heartbeat, warnings } = joined('one');
+  const errorMessage = 'Static membership is not yet supported.';
+  assert.equal(heartbeat({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage }).instanceId, 'one');
+  const { instanceId, memberEpoch } = heartbeat();
+  assert.deepEqual([instanceId, memberEpoch, member.error, warnings], [null, 1, undefined, ['NO_STATIC_MEMBERS']]);
+});
+
+test('a static member that was replaced drops its tasks, and fails', () => {
+  const { member, heartbeat } = joined('one');
+  heartbeat({ errorCode: ErrorCode.FENCED_INSTANCE_ID });
+  assert.deepEqual([member.isLost, member.target, member.error?.code], [true, [], 'FENCED_INSTANCE_ID']);
+});
+
+test('a duplicate of a static member fails once the session of a crashed owner would have ended', () => {
+  const { member, heartbeat } = joined('one');
+  heartbeat({ errorCode: ErrorCode.UNKNOWN_MEMBER_ID });
+  member.onRunning([]);
+  const epochs: number[] = [];
+  while (member.error === undefined)
+    epochs.push(heartbeat({ errorCode: ErrorCode.UNRELEASED_INSTANCE_ID }).memberEpoch);
+  assert.deepEqual(epochs.slice(0, 4), [0, -2, 0, -2]);
+  assert.ok(epochs.length > 70);
+  assert.match(member.error.message, /another member has its groupInstanceId/);
+});
+
+test('a description that the coordinator refuses is only a warning', () => {
+  const { member, next, heartbeat, warnings } = joined();
+  heartbeat({ topologyDescriptionRequired: true });
+  next().onResponse({ errorCode: ErrorCode.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED, errorMessage: null }, 0);
+  assert.deepEqual([heartbeat().memberEpoch, member.error, warnings], [1, undefined, ['DESCRIPTION_NOT_STORED']]);
 });

@@ -2,7 +2,7 @@
  * A member of a streams group. The coordinator assigns the tasks. The member joins, receives its tasks and leaves
  * through heartbeats.
  *
- * Source: KIP-1071.
+ * Source: KIP-1071, KIP-1331.
  */
 import { KafkaError } from '@skarab/base';
 import type { MemberIdentity } from '@skarab/client/internal';
@@ -18,12 +18,22 @@ import {
   type StreamsGroupDescribeResponse,
   type StreamsGroupHeartbeatRequest,
   type StreamsGroupHeartbeatResponse,
+  type StreamsGroupTopologyDescriptionUpdateResponse,
   streamsGroupDescribeApi,
   streamsGroupHeartbeatApi,
+  streamsGroupTopologyDescriptionUpdateApi,
 } from '@skarab/protocol';
+import type { TopologyDescription } from '@skarab/protocol/streams';
 import { type AssignedTask, fromTaskLists, keyOf, NO_ASSIGNMENT, toTaskLists } from './assignment.ts';
 import { ClosedMembers, closedTags, type DescribedGroupMember, isClosed } from './closed-members.ts';
-import { type GroupMember, type GroupStep, type MemberDescription, type MemberPorts, NO_STEP } from './group-member.ts';
+import {
+  type Departure,
+  type GroupMember,
+  type GroupStep,
+  type MemberDescription,
+  type MemberPorts,
+  NO_STEP,
+} from './group-member.ts';
 import { GroupStatus } from './group-status.ts';
 
 const FIRST_PAUSE_MS = 100;
@@ -43,6 +53,16 @@ const CLOSED_CHECK_MS = 1000;
 /** The errors with which a streams group rejects a member that has another topology. */
 const TOPOLOGY_ERRORS: readonly ErrorCode[] = [ErrorCode.INVALID_REQUEST, ErrorCode.STREAMS_INVALID_TOPOLOGY_EPOCH];
 
+const LEAVE_EPOCH = -1;
+/** A static member that leaves with this epoch keeps its tasks until its session ends. */
+const STATIC_LEAVE_EPOCH = -2;
+
+interface StreamsMemberOptions {
+  readonly isStateful: boolean;
+  /** What to send when the coordinator asks for the topology's description. Undefined to send nothing. */
+  readonly topologyDescription?: TopologyDescription | undefined;
+}
+
 export class StreamsMember implements GroupMember {
   readonly protocol = 'streams';
   target: readonly AssignedTask[] = NO_ASSIGNMENT;
@@ -55,6 +75,9 @@ export class StreamsMember implements GroupMember {
   #closedCheckAtMs = Number.POSITIVE_INFINITY;
   readonly #description: MemberDescription;
   readonly #ports: MemberPorts;
+  readonly #topologyDescription: TopologyDescription | undefined;
+  /** Null for a dynamic member, and once a coordinator has said that it has no static members. */
+  #instanceId: string | null;
   #running = NO_ASSIGNMENT;
   #epoch = 0;
   #endpointEpoch = -1;
@@ -74,7 +97,13 @@ export class StreamsMember implements GroupMember {
   /** Requests to send before the next heartbeat. */
   #priorityCalls: Call[] = [];
 
-  constructor(description: MemberDescription, ports: MemberPorts, isStateful: boolean) {
+  constructor(
+    description: MemberDescription,
+    ports: MemberPorts,
+    { isStateful, topologyDescription }: StreamsMemberOptions,
+  ) {
+    this.#instanceId = description.instanceId;
+    this.#topologyDescription = topologyDescription;
     this.#description = description;
     this.#ports = ports;
     this.#status = new GroupStatus(description.groupId, ports);
@@ -109,10 +138,15 @@ export class StreamsMember implements GroupMember {
   }
 
   /** A member that may return stays in the group as a closed member, unless it is alone; see closed-members.ts. */
-  *leave(mayReturn: boolean): Generator<MemberCall> {
+  *leave(departure: Departure): Generator<MemberCall> {
+    if (departure === 'restart') {
+      if (this.#instanceId !== null) yield { to: 'coordinator', ...this.#releaseInstanceId() };
+      return;
+    }
+
     let hasOthers = false;
     let isTagged = false;
-    if (mayReturn && this.#epoch > 0) {
+    if (departure === 'may-return' && this.#epoch > 0) {
       const describe = this.#describe((members = []) => {
         hasOthers = members.length > 1;
       });
@@ -124,7 +158,7 @@ export class StreamsMember implements GroupMember {
       const onResponse = ({ errorCode }: StreamsGroupHeartbeatResponse): void => {
         isTagged = errorCode === ErrorCode.NONE;
       };
-      const tagged = { ...request, clientTags: closedTags(this.#epoch) };
+      const tagged = { ...request, clientTags: [...(this.#description.clientTags ?? []), ...closedTags(this.#epoch)] };
       yield { to: 'coordinator', ...this.#callWithoutResult(api, tagged), onResponse };
     }
     if (!isTagged) yield { to: 'coordinator', ...this.#remove(this.#description.memberId) };
@@ -132,14 +166,22 @@ export class StreamsMember implements GroupMember {
 
   #remove(memberId: string): Call {
     const { groupId } = this.#description;
-    const request = newStreamsGroupHeartbeatRequest({ groupId, memberId, memberEpoch: -1 });
+    const request = newStreamsGroupHeartbeatRequest({ groupId, memberId, memberEpoch: LEAVE_EPOCH });
     return this.#callWithoutResult(streamsGroupHeartbeatApi, request);
+  }
+
+  /** The coordinator refuses this if a member with another ID owns the instance ID. */
+  #releaseInstanceId(): Call {
+    const { groupId, memberId } = this.#description;
+    const fields = { groupId, memberId, instanceId: this.#instanceId, memberEpoch: STATIC_LEAVE_EPOCH };
+    return this.#callWithoutResult(streamsGroupHeartbeatApi, newStreamsGroupHeartbeatRequest(fields));
   }
 
   #heartbeat(): Call<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse> {
     const { groupId, memberId } = this.#description;
     const request = newStreamsGroupHeartbeatRequest({
-      ...(this.#epoch === 0 ? { ...this.#description, clientTags: [] } : { groupId, memberId }),
+      ...(this.#epoch === 0 ? this.#description : { groupId, memberId }),
+      instanceId: this.#instanceId,
       // Report target tasks as owned even before they have started. Otherwise, the coordinator could give them to
       // another member in the meantime.
       ...toTaskLists([...this.#running, ...this.target]),
@@ -162,12 +204,33 @@ export class StreamsMember implements GroupMember {
     const isRemoved = errorCode === ErrorCode.FENCED_MEMBER_EPOCH || errorCode === ErrorCode.UNKNOWN_MEMBER_ID;
     if (errorCode === ErrorCode.NONE) this.#onAccepted(response, nowMs);
     else if (isRemoved || (errorCode === ErrorCode.GROUP_ID_NOT_FOUND && !isJoining)) this.#onRemoved();
+    else if (this.#instanceId !== null && isAboutInstanceId(response)) this.#onInstanceIdRejected(response, nowMs);
     else if (errorCode === ErrorCode.GROUP_ID_NOT_FOUND) {
       this.#onGroupConflict(new ApiError(errorCode, errorMessage), nowMs);
       this.#ports.onOtherProtocol();
     } else if (isJoining && TOPOLOGY_ERRORS.includes(errorCode))
       this.#priorityCalls = [this.#replaceTopology(new ApiError(errorCode, errorMessage))];
     else this.#onFailure(new ApiError(errorCode, errorMessage), nowMs);
+  }
+
+  #onInstanceIdRejected({ errorCode, errorMessage }: StreamsGroupHeartbeatResponse, nowMs: number): void {
+    const error = new ApiError(errorCode, errorMessage);
+    if (errorCode === ErrorCode.INVALID_REQUEST) {
+      this.#instanceId = null;
+      this.#ports.onWarning(
+        'NO_STATIC_MEMBERS',
+        'the streams groups of these brokers have no static members, so only a restart with the same state directory keeps the tasks (upgrade the brokers to Kafka 4.4)',
+      );
+    } else if (errorCode === ErrorCode.FENCED_INSTANCE_ID) {
+      this.#onRemoved();
+      this.#onFailure(error, nowMs);
+    } else {
+      // The owner may have our member ID: a crashed process with this state directory, or this process before it was
+      // fenced. Another owner may have crashed too, and then its session ends.
+      this.#priorityCalls.push(this.#releaseInstanceId());
+      if (this.#failures > 0) this.#onGroupConflict(error, nowMs);
+      else this.#failures++;
+    }
   }
 
   #onAccepted(response: StreamsGroupHeartbeatResponse, nowMs: number): void {
@@ -184,11 +247,29 @@ export class StreamsMember implements GroupMember {
     if (activeTasks !== null && standbyTasks !== null) this.#assign(fromTaskLists({ activeTasks, standbyTasks }));
     else if (isCheckDue) this.#priorityCalls.push(this.#lookUpAssignment());
     if (status !== null) this.#status.onStatus(status, nowMs);
-    this.hasJoined ||= status?.length === 0;
+    if (response.topologyDescriptionRequired) this.#pushDescription();
+    this.hasJoined ||= status !== null && !this.#status.isWaiting;
     const maxMs = this.#status.isWaiting ? MAX_WAITING_PAUSE_MS : Number.POSITIVE_INFINITY;
     this.#pauseMs = Math.min(this.#pauseMs, response.heartbeatIntervalMs, maxMs);
     this.#heartbeatAtMs = nowMs + this.#pauseMs;
     this.#pauseMs *= 2;
+  }
+
+  /** Nothing depends on the description, and the coordinator asks again. So a failure is only a warning. */
+  #pushDescription(): void {
+    const { groupId, memberId, topology } = this.#description;
+    const topologyDescription = this.#topologyDescription;
+    if (topologyDescription === undefined) return;
+    const onFailure = ({ message }: KafkaError): void => {
+      this.#isBusy = false;
+      this.#ports.onWarning('DESCRIPTION_NOT_STORED', `cannot store the description of the topology: ${message}`);
+    };
+    const onResponse = ({ errorCode, errorMessage }: StreamsGroupTopologyDescriptionUpdateResponse): void => {
+      this.#isBusy = false;
+      if (errorCode !== ErrorCode.NONE) onFailure(new ApiError(errorCode, errorMessage));
+    };
+    const request = { groupId, memberId, topologyEpoch: topology?.epoch ?? 0, topologyDescription };
+    this.#priorityCalls.push({ api: streamsGroupTopologyDescriptionUpdateApi, request, onResponse, onFailure });
   }
 
   #assign(tasks: readonly AssignedTask[]): void {
@@ -254,7 +335,12 @@ export class StreamsMember implements GroupMember {
     return this.#describe((members, nowMs) => {
       if (members === undefined) return this.#onFailure(rejection, nowMs);
       // If the previous process with this state directory crashed, its member ID (which is also ours) is still there.
-      const gone = members.filter((member) => member.memberId === this.#description.memberId || isClosed(member));
+      const gone = members.filter(
+        (member) =>
+          member.memberId === this.#description.memberId ||
+          isClosed(member) ||
+          member.memberEpoch === STATIC_LEAVE_EPOCH,
+      );
       this.#priorityCalls = gone.map(({ memberId }) => this.#remove(memberId));
       if (gone.length < members.length)
         return this.#onGroupConflict(new KafkaError('TOPOLOGY_CHANGED', rejection.message), nowMs);
@@ -289,7 +375,11 @@ export class StreamsMember implements GroupMember {
       else onMembers(errorCode === ErrorCode.NONE ? group!.members : undefined, nowMs);
     };
 
-    const request = { groupIds: [this.#description.groupId], includeAuthorizedOperations: false };
+    const request = {
+      groupIds: [this.#description.groupId],
+      includeAuthorizedOperations: false,
+      includeTopologyDescription: false,
+    };
     return { api: streamsGroupDescribeApi, request, onResponse, onFailure };
   }
 
@@ -299,4 +389,10 @@ export class StreamsMember implements GroupMember {
     };
     return { api, request, onResponse: end, onFailure: end };
   }
+}
+
+/** Only the message tells a broker before Kafka 4.4 from one that rejects the topology. */
+function isAboutInstanceId({ errorCode, errorMessage }: StreamsGroupHeartbeatResponse): boolean {
+  if (errorCode === ErrorCode.INVALID_REQUEST) return errorMessage?.startsWith('Static membership') ?? false;
+  return errorCode === ErrorCode.UNRELEASED_INSTANCE_ID || errorCode === ErrorCode.FENCED_INSTANCE_ID;
 }

@@ -1,6 +1,10 @@
-/** Renders a topology in the text format of Java's `Topology.describe()`, or as a Mermaid flowchart. */
+/**
+ * Renders a topology in the text format of Java's `Topology.describe()`, as a Mermaid flowchart, or for the group
+ * coordinator (KIP-1331).
+ */
 import { getOrInsert } from '@skarab/base';
-import type { GraphNode } from './graph-node.ts';
+import { type DescriptionNode, DescriptionNodeType, type TopologyDescription } from '@skarab/protocol/streams';
+import { fullNameOf, type GraphNode } from './graph-node.ts';
 import { groupConnectedNodes, isGlobalGroup } from './node-groups.ts';
 
 const ownStoresOf = ({ stores, parents }: GraphNode): string[] => [
@@ -69,4 +73,37 @@ export function describeAsMermaid(nodes: readonly GraphNode[]): string {
     ...(typeof node.sink === 'object' ? [`  ${idOf(node)} --> ${outside('[/', node.sink.name, '/]')}`] : []),
   ]);
   return `${['flowchart TD', ...boxes, ...shapes, ...edges].join('\n')}\n`;
+}
+
+/** Describes the groups of connected nodes as Java does: with full topic names, and with all lists sorted. */
+export function describeForBrokers(
+  groups: readonly (readonly GraphNode[])[],
+  applicationId: string,
+): TopologyDescription {
+  const { SOURCE, PROCESSOR, SINK } = DescriptionNodeType;
+  const nodesOf = (group: readonly GraphNode[]): DescriptionNode[] =>
+    group.map((node) => {
+      const { name, source, sink } = node;
+      const nodeType = source !== undefined ? SOURCE : sink !== undefined ? SINK : PROCESSOR;
+      return {
+        name,
+        nodeType,
+        sourceTopics: (source?.topics ?? []).map((topic) => fullNameOf(topic, applicationId)).sort(),
+        sinkTopic: typeof sink === 'object' ? fullNameOf(sink, applicationId) : null,
+        stores: nodeType === PROCESSOR ? ownStoresOf(node).sort() : [],
+        successors: group.flatMap((child) => (child.parents.includes(node) ? [child.name] : [])).sort(),
+      };
+    });
+
+  return {
+    subtopologies: groups.flatMap((group, id) =>
+      isGlobalGroup(group)
+        ? []
+        : [{ subtopologyId: String(id), nodes: nodesOf(group).sort((a, b) => (a.name < b.name ? -1 : 1)) }],
+    ),
+    globalStores: groups.filter(isGlobalGroup).map((group) => {
+      const [source, processor] = nodesOf(group);
+      return { source: source!, processor: processor! };
+    }),
+  };
 }

@@ -5,6 +5,7 @@
 import { reasonInvalidTopicName } from '@skarab/base';
 import { bytes } from '@skarab/client';
 import { throwTopologyError } from '../streams-error.ts';
+import { describeForBrokers } from './describe.ts';
 import type { Graph } from './graph.ts';
 import { fullNameOf, type GraphNode, type TopicRef } from './graph-node.ts';
 import { type LookupPlan, planLookups } from './lookups.ts';
@@ -54,7 +55,13 @@ export function makePlan(graph: Graph, applicationId: string): Plan {
       throwTopologyError(`the application ID and a name together make an invalid topic name: ${reason}`);
   }
 
-  return { applicationId, subtopologies, globalStores, lookups };
+  return {
+    applicationId,
+    subtopologies,
+    globalStores,
+    lookups,
+    description: describeForBrokers(groups, applicationId),
+  };
 }
 
 function buildSubtopology(

@@ -2,6 +2,7 @@
  * A built topology, in which internal topic names include the application ID. It has everything that heartbeats,
  * restoration and tasks need.
  */
+import type { TopologyDescription } from '@skarab/protocol/streams';
 import type { GraphNode } from './graph-node.ts';
 import type { LookupPlan } from './lookups.ts';
 import type { StorePlan, TopicConfigs } from './store-plan.ts';
@@ -57,4 +58,6 @@ export interface Plan {
    */
   readonly globalStores: readonly StorePlan[];
   readonly lookups: LookupPlan;
+  /** What the group coordinator shows to operators. */
+  readonly description: TopologyDescription;
 }
