@@ -1,7 +1,12 @@
 import { test } from 'node:test';
 import { allResults, alterGroupOffsets, sendToGroup } from '@skarab/client/admin';
 import { connectAdminClient } from '@skarab/kafka-tools/admin-client';
-import { newStreamsGroupHeartbeatRequest, streamsGroupHeartbeatApi } from '@skarab/protocol';
+import {
+  newStreamsGroupHeartbeatRequest,
+  streamsGroupHeartbeatApi,
+  streamsGroupTopologyDescriptionUpdateApi,
+} from '@skarab/protocol';
+import { KEEPS_DESCRIPTIONS } from '../../../../../tests/harness/streams/shop.ts';
 import { type Cluster, compareTool } from './compare-tool.ts';
 
 const reset = (options: string): string => `--reset-offsets --group idle ${options}`;
@@ -41,6 +46,11 @@ const calls: readonly string[] = [
   '--describe --group idle --state --verbose',
   '--describe --group idle --members',
   '--describe --all-groups',
+  '--describe --group live --topology',
+  '--describe --group idle --topology',
+  '--describe --all-groups --topology',
+  '--describe --group live --topology --members',
+  '--list --topology',
   '--describe --group nope',
   '--reset-offsets --group live --all-input-topics --to-latest --execute',
   '--reset-offsets --group nope --input-topic orders --to-latest --dry-run',
@@ -56,6 +66,30 @@ const calls: readonly string[] = [
 
 const LEAVE_EPOCH = -1;
 const SUBTOPOLOGY = '0';
+
+const node = (name: string, nodeType: number, successors: string[], fields: object = {}) => ({
+  name,
+  nodeType,
+  successors,
+  sourceTopics: [],
+  sinkTopic: null,
+  stores: [],
+  ...fields,
+});
+const topologyDescription = {
+  subtopologies: [
+    {
+      subtopologyId: SUBTOPOLOGY,
+      nodes: [
+        node('read', 1, ['route', 'count'], { sourceTopics: ['orders', 'older'] }),
+        node('count', 2, ['write', 'route'], { stores: ['store', 'other'] }),
+        node('write', 3, [], { sinkTopic: 'out' }),
+        node('route', 3, []),
+      ],
+    },
+  ],
+  globalStores: [{ source: node('all', 1, ['keep'], { sourceTopics: ['rates'] }), processor: node('keep', 2, []) }],
+};
 
 /** Joins a streams group as Kafka Streams does, with a topology that has a state store. */
 async function join({ bootstrapServers }: Cluster, groupId: string, isLeaving = false): Promise<void> {
@@ -99,6 +133,8 @@ async function join({ bootstrapServers }: Cluster, groupId: string, isLeaving = 
   else {
     while (!state.activeTasks?.length) state = await heartbeat(state.memberEpoch);
     await heartbeat(state.memberEpoch, [0, 1]);
+    const update = { groupId, memberId: state.memberId, topologyEpoch: 0, topologyDescription };
+    await sendToGroup(client, groupId, streamsGroupTopologyDescriptionUpdateApi, update);
   }
 
   if (isLeaving) allResults(await alterGroupOffsets(client, groupId, [{ topic: 'orders', partition: 0, offset: 1 }]));
@@ -110,7 +146,7 @@ test('kafka-streams-groups.sh prints what the JVM’s prints', (t) =>
     script: 'kafka-streams-groups',
     calls,
     options: {
-      config: { 'group.streams.initial.rebalance.delay.ms': 0 },
+      config: { 'group.streams.initial.rebalance.delay.ms': 0, ...KEEPS_DESCRIPTIONS },
       topics: ['orders', 'live-store-changelog', 'idle-store-changelog'].map((topic) => ({ topic, partitions: 2 })),
     },
     prepare: async (cluster) => {

@@ -44,11 +44,16 @@ export function requireGroups(args: Names, action: string, choices = '[all-group
     throw new UsageError(`Option [${action}] takes one of these options: ${choices}`);
 }
 
-/** @throws UsageError */
-export function checkDescribe(args: Names, choices?: string): void {
+/**
+ * `furtherViews` are the tool's own options that, like `--members`, choose what to describe.
+ *
+ * @throws UsageError
+ */
+export function checkDescribe(args: Names, choices?: string, furtherViews: readonly string[] = []): void {
   requireGroups(args, 'describe', choices);
-  if ((['members', 'offsets', 'state'] as const).filter((option) => args.has(option)).length > 1)
-    throw new UsageError('Option [describe] takes at most one of these options: [members], [offsets], [state]');
+  const views = ['members', 'offsets', 'state', ...furtherViews];
+  if (views.filter((option) => (args as ToolArguments<string>).has(option)).length > 1)
+    throw new UsageError(`Option [describe] takes at most one of these options: [${views.join('], [')}]`);
   if (args.value('state') !== undefined) throw new UsageError('Option [describe] does not take a value for [state]');
 }
 

@@ -9,6 +9,7 @@ import { columns, tableText, widthOf } from '../columns.ts';
 import { offsetsAt, sortPartitions } from '../group-tools/new-offsets.ts';
 import { printGroupList } from '../group-tools/print-group-list.ts';
 import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
+import { printTopology } from './describe-topology.ts';
 import type { StreamsGroupsContext } from './streams-groups-options.ts';
 
 const STATES = ['Stable', 'Dead', 'Empty', 'Assigning', 'Reconciling', 'NotReady'] as const;
@@ -17,18 +18,24 @@ const MIN_WIDTH = 15;
 export const listStreamsGroups = (context: StreamsGroupsContext): Promise<void> =>
   printGroupList(context, 'Streams', STATES);
 
-export async function describeStreamsGroups(context: StreamsGroupsContext): Promise<void> {
+/** Resolves with the exit code. */
+export async function describeStreamsGroups(context: StreamsGroupsContext): Promise<number> {
   const { args, stdout } = context;
   const client = await connectWithTimeout(context);
+  const includeTopologyDescription = args.has('topology');
+  let code = 0;
   for (const groupId of await selectGroups(context, () => listGroups(client, { types: ['Streams'] }))) {
-    const group = onlyResult(await describeThem(client, [groupId]));
-    if (args.has('json')) {
+    const group = onlyResult(await describeThem(client, [groupId], { includeTopologyDescription }));
+    if (includeTopologyDescription) {
+      if (!printTopology(group, context)) code = 1;
+    } else if (args.has('json')) {
       for (const value of await groupJson(client, group, context)) stdout.write(`${JSON.stringify(value)}\n`);
     } else if (args.has('state')) printState(group, context);
     else if (group.state === 'Dead' || group.members.length === 0) continue;
     else if (args.has('members')) printMembers(group, context);
     else printOffsets(group, await readOffsets(client, group), context);
   }
+  return code;
 }
 
 async function groupJson(
@@ -39,7 +46,7 @@ async function groupJson(
   const { groupId, state, epoch: groupEpoch, assignmentEpoch, topologyEpoch, coordinator, members } = group;
   if (args.has('state')) {
     const epochs = { groupEpoch, assignmentEpoch, topologyEpoch };
-    return [{ group: groupId, state, coordinator, ...epochs, members: members.length }];
+    return [{ group: groupId, state, coordinator, assignor: group.assignor, ...epochs, members: members.length }];
   }
 
   if (args.has('members'))
@@ -132,11 +139,18 @@ function printState(group: StreamsGroupDescription, { args, stdout }: StreamsGro
   if (state === 'Empty') stdout.write(`\nError: Streams group '${groupId}' has no active members.\n`);
   const { host, port, nodeId } = group.coordinator;
   const coordinator = `${host}:${port} (${nodeId})`;
+  const assignor = group.assignor ?? '';
   const ifVerbose = <T>(...values: T[]): T[] => (args.has('verbose') ? values : []);
-  const widths = [widthOf([groupId], MIN_WIDTH), widthOf([coordinator], 25), 25, ...ifVerbose(15, 25)];
+  const widths = [
+    widthOf([groupId], MIN_WIDTH),
+    widthOf([coordinator], 25),
+    widthOf([assignor], MIN_WIDTH),
+    25,
+    ...ifVerbose(15, 25),
+  ];
   const epochs = ifVerbose('GROUP-EPOCH', 'TARGET-ASSIGNMENT-EPOCH');
-  stdout.write(`${columns(['GROUP', 'COORDINATOR (ID)', 'STATE', ...epochs, '#MEMBERS'], widths)}\n`);
-  const values = [groupId, coordinator, state, ...ifVerbose(groupEpoch, assignmentEpoch), members.length];
+  stdout.write(`${columns(['GROUP', 'COORDINATOR (ID)', 'ASSIGNOR', 'STATE', ...epochs, '#MEMBERS'], widths)}\n`);
+  const values = [groupId, coordinator, assignor, state, ...ifVerbose(groupEpoch, assignmentEpoch), members.length];
   stdout.write(`${columns(values, widths)}\n`);
 }
 

@@ -68,7 +68,7 @@ async function selectedPartitions(
     return [];
   }
   if (args.has('from-file')) return [];
-  throw new UsageError('One of the reset scopes should be defined: --all-topics, --topic.');
+  throw new UsageError('One of the reset scopes should be defined: --all-input-topics, --input-topic.');
 }
 
 async function deleteInternalTopics(

@@ -6,7 +6,7 @@ import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
 export const options = {
   ...CONNECTION_OPTIONS,
   list: { help: 'List streams groups.' },
-  describe: { help: 'Show the lag of streams groups, or their members or state.' },
+  describe: { help: 'Show the lag of streams groups, or their members, state or topology.' },
   delete: { help: 'Delete streams groups without members.' },
   'reset-offsets': {
     help: 'Change the committed offsets of groups without members. Needs input topics, a new position, and --execute or --dry-run.',
@@ -25,6 +25,10 @@ export const options = {
   },
   'delete-all-internal-topics': {
     help: 'With --delete and --reset-offsets --execute: also delete the topics that the application has created for itself.',
+  },
+  topology: {
+    availableIf: ['describe'],
+    help: 'With --describe: show the processors and stores. The brokers need group.streams.topology.description.plugin.class.',
   },
   verbose: { availableIf: ['describe'], help: 'With --describe: show epochs and assignments too.' },
   ...GROUP_OPTIONS,

@@ -24,11 +24,11 @@ export const streamsGroupsTool: KafkaTool<OptionName> = {
     'skarab streams-groups --bootstrap-server localhost:9092 --describe --group word-count',
     'skarab streams-groups --bootstrap-server localhost:9092 --reset-offsets --group word-count --all-input-topics --to-earliest --delete-all-internal-topics --execute',
   ],
-  intro: 'This tool helps to list, or describe streams groups.',
+  intro: 'This tool helps to list, describe, delete and manage the offsets of streams groups.',
   options,
   check(args) {
     args.require('bootstrap-server');
-    if (args.has('describe')) checkDescribe(args);
+    if (args.has('describe')) checkDescribe(args, undefined, ['topology']);
     if (args.has('delete')) {
       requireGroups(args, 'delete');
       if (args.has('input-topic') || args.has('all-input-topics'))
@@ -46,22 +46,21 @@ export const streamsGroupsTool: KafkaTool<OptionName> = {
     if ((args.has('dry-run') || args.has('execute')) && !args.has('reset-offsets'))
       throw new UsageError('Only Option [reset-offsets] accepts [execute] or [dry-run]');
 
-    args.exclude('list', 'members', 'offsets');
+    args.exclude('list', 'members', 'offsets', 'topology');
     args.exclude('group', 'all-groups', 'list');
     args.exclude('input-topic', 'list', 'describe', 'delete');
     requireOneAction(args, ACTIONS, '--list, --describe, --delete, --reset-offsets, or --delete-offsets.');
   },
   async run(context) {
     const { args } = context;
-    if (args.has('list') || args.has('describe')) {
-      const { describeStreamsGroups, listStreamsGroups } = await import('./describe-streams-groups.ts');
-      await (args.has('list') ? listStreamsGroups : describeStreamsGroups)(context);
-    } else {
+    if (args.has('describe')) return (await import('./describe-streams-groups.ts')).describeStreamsGroups(context);
+    if (args.has('list')) await (await import('./describe-streams-groups.ts')).listStreamsGroups(context);
+    else if (args.has('reset-offsets')) await (await import('./reset-streams-offsets.ts')).resetStreamsOffsets(context);
+    else {
       const { deleteStreamsGroups, deleteStreamsOffsets } = await import('./delete-streams-groups.ts');
-      if (args.has('delete')) await deleteStreamsGroups(context);
-      else if (args.has('delete-offsets')) await deleteStreamsOffsets(context);
-      else await (await import('./reset-streams-offsets.ts')).resetStreamsOffsets(context);
+      await (args.has('delete') ? deleteStreamsGroups : deleteStreamsOffsets)(context);
     }
+    return 0;
   },
   failure: (error) =>
     error instanceof UsageError
