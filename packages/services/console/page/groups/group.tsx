@@ -12,6 +12,7 @@ import { Empty, WhenLoaded } from '../shared/states.tsx';
 import { DeleteOffsets } from './delete-offsets.tsx';
 import { ProgressBadge, timeBehind } from './progress.tsx';
 import { Reset } from './reset.tsx';
+import { Topology } from './topology.tsx';
 
 interface Props {
   readonly group: GroupDetails;
@@ -153,6 +154,7 @@ export function Group({ name }: { readonly name: string }) {
                 State: <State state={group.state} />,
                 Members: count(group.memberCount),
                 Kind: words(group.kind),
+                Assignor: group.assignor,
                 Coordinator: group.coordinator === undefined ? undefined : `Broker ${group.coordinator}`,
                 ...links,
               }}
@@ -177,7 +179,11 @@ export function Group({ name }: { readonly name: string }) {
             )}
             <Tabs
               base={['groups', name]}
-              tabs={{ Offsets: <Offsets group={group} />, Members: <Members group={group} /> }}
+              tabs={{
+                Offsets: <Offsets group={group} />,
+                Members: <Members group={group} />,
+                ...(group.kind === 'streams' && { Topology: <Topology name={name} /> }),
+              }}
             />
           </>
         )}

@@ -69,6 +69,8 @@ export interface GroupDetails extends GroupRow {
   readonly rateHistory: Series;
   readonly members: readonly GroupMember[];
   readonly offsets: readonly GroupOffset[];
+  /** The assignor of a streams group, if its brokers report it. */
+  readonly assignor?: string | undefined;
   /** The user's authorized operations on the group. Resetting offsets needs READ. */
   readonly operations: readonly string[];
 }
@@ -79,6 +81,30 @@ export interface GroupMember {
   readonly host: string;
   /** One line for each topic or task role, such as "orders 0, 1, 2" or "active 0_1". */
   readonly assignment: readonly string[];
+}
+
+/** The response of `GET C/groups/GROUP/topology`, for a streams group. */
+export interface GroupTopology {
+  readonly parts: readonly TopologyPart[];
+  /** Why the parts have no nodes. */
+  readonly missingReason: string | undefined;
+}
+
+/** A subtopology or a global store. */
+export interface TopologyPart {
+  readonly title: string;
+  readonly inputs: readonly string[];
+  /** The changelogs and repartition topics that it writes. */
+  readonly internalTopics: readonly string[];
+  readonly nodes: readonly TopologyNode[];
+}
+
+export interface TopologyNode {
+  readonly name: string;
+  readonly type: 'source' | 'processor' | 'sink' | 'unknown';
+  readonly topics: readonly string[];
+  readonly stores: readonly string[];
+  readonly successors: readonly string[];
 }
 
 export interface GroupOffset extends TimeLag {

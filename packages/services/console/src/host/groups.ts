@@ -17,7 +17,11 @@ export interface Member extends GroupMember {
   readonly partitions: readonly TopicPartition[];
 }
 
-export type Description = DescribedGroup & { readonly members: readonly Member[]; readonly epoch?: number | null };
+export type Description = DescribedGroup & {
+  readonly members: readonly Member[];
+  readonly epoch?: number | null;
+  readonly assignor?: string | null;
+};
 
 export interface Commit extends TopicPartition {
   readonly offset: number;

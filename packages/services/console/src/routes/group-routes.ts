@@ -6,7 +6,7 @@ import type { Route } from '@skarab/http';
 import { COUNT, integer, maybe, object, orDigits, type QueryOf } from '@skarab/http/api';
 import * as v from 'valibot';
 import type { Page } from '../api/common.ts';
-import type { GroupDetails, GroupOffset, GroupRow, ResetPreview, ResetRow } from '../api/groups.ts';
+import type { GroupDetails, GroupOffset, GroupRow, GroupTopology, ResetPreview, ResetRow } from '../api/groups.ts';
 import { counted } from '../core/health/wording.ts';
 import { timeLagOf } from '../core/history/group-status.ts';
 import { type GroupTrack, hasMembers } from '../core/history/group-track.ts';
@@ -19,6 +19,7 @@ import { ConsoleError } from '../host/console-error.ts';
 import { type Commit, kindOf, readCommits, readDescriptions } from '../host/groups.ts';
 import { type GroupFacts, readGroups, readLogs, topicsOf, trackGroups } from '../host/lag.ts';
 import { allGroups, survey } from '../host/survey.ts';
+import { readTopology } from '../host/topology.ts';
 import { type Api, type RequestContext, typed } from './api.ts';
 import { listQuery, loadPage } from './lists.ts';
 
@@ -240,9 +241,20 @@ export function groupRoutes({ route }: Api): Route[] {
         rateHistory: history.consumptionOf(row.groupId),
         members: members.map(({ partitions: _, ...member }) => member),
         offsets,
+        assignor: row.kind === 'streams' ? (ifKnown(facts.description)?.assignor ?? undefined) : undefined,
         operations,
       };
     }),
+    route(
+      'GET /groups/:group/topology',
+      'Describes the topology of a streams group',
+      { returns: typed<GroupTopology>() },
+      async (context) => {
+        const group = await findGroup(context);
+        if (kindOf(group) !== 'streams') throw new ConsoleError(404, 'Only a streams group has a topology.');
+        return readTopology(context.view, group.groupId);
+      },
+    ),
     route(
       'GET /groups/:group/reset-preview',
       'Shows what a reset would do',
