@@ -198,8 +198,13 @@ function assertSame(twin: TwinLog, isCompressed: boolean): void {
   for (const name of files) {
     const [ours, theirs] = [readFileSync(join(twin.ours, name)), readFileSync(join(twin.theirs, name))];
     if (isCompressed && /index$/.test(name) && !name.endsWith('.txnindex')) continue;
-    if (isCompressed && name.endsWith('.log')) assert.deepEqual(describeBatches(ours), describeBatches(theirs), name);
-    else assert.deepEqual(ours, theirs, `${twin.ours}/${name}`);
+    // The difference of whole files would take the assertion gigabytes to compute.
+    if (name.endsWith('.log')) {
+      const [ourBatches, theirBatches] = [describeBatches(ours), describeBatches(theirs)];
+      for (const [index, batch] of ourBatches.entries()) assert.deepEqual(batch, theirBatches[index], name);
+      assert.equal(ourBatches.length, theirBatches.length, name);
+    }
+    if (!isCompressed || !name.endsWith('.log')) assert.ok(ours.equals(theirs), `${twin.ours}/${name} differs`);
   }
 }
 

@@ -57,6 +57,7 @@ public class CleanerOracle {
         LogCleanerManager manager = new LogCleanerManager(List.of(logDir), logs, failures);
         Optional<LogToClean> found = manager.grabFilthiestCompactedLog(time, new PreCleanStats());
         String result = found.isEmpty() ? "nothing" : cleanFound(one, found.get(), manager, time, logDir);
+        log.prepareActiveSegmentForClose();
         log.close();
         return result;
     }

@@ -49,6 +49,7 @@ public class LogOracle {
                 case "timestamp" -> timestamp(Long.parseLong(words[1]));
                 case "close" -> {
                     log.flush(true);
+                    log.prepareActiveSegmentForClose();
                     log.close();
                 }
                 case "offsets" -> offsets(new File(words[1]), words);
