@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ProcessCluster } from '../../harness/cluster/process-cluster.ts';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
-import { mustRun, requireTools } from './harness.ts';
+import { describeUsers, mustRun, requireTools } from './harness.ts';
 
 const CASES = [
   ['JVM Kafka', 'Skarab', 'static', '4.4-IV2'],
@@ -32,7 +32,7 @@ test('a formatted directory keeps its bootstrap records in the other implementat
       const features = await mustRun(tools, 'features', `${server} describe`);
       assert.match(features, new RegExp(`FinalizedVersionLevel: ${release}`));
       assert.match(features, /transaction\.version.*FinalizedVersionLevel: 2/);
-      assert.match(await mustRun(tools, 'configs', `${server} --describe --entity-type users`), /alice.*SCRAM-SHA-256/);
+      assert.match(await describeUsers(tools, cluster.bootstrapServers), /alice.*SCRAM-SHA-256/);
     });
   }
 });

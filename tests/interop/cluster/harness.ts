@@ -9,8 +9,17 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { type ClusterPlan, ProcessCluster } from '../../harness/cluster/process-cluster.ts';
 import { until } from '../../harness/eventually.ts';
-import { type Distribution, type KafkaJvm, requireKafkaJvm, type ToolServer } from '../../harness/kafka-jvm/jvm.ts';
+import {
+  type Distribution,
+  type KafkaJvm,
+  requireKafkaJvm,
+  runProgram,
+  type ToolServer,
+} from '../../harness/kafka-jvm/jvm.ts';
 import { requireThirdParty, scratchDirectory, skarab, type ToolResult } from '../harness.ts';
+
+/** The first consumer of a cluster of cold JVMs can take minutes on a busy machine. */
+const TOOL_TIMEOUT_MS = 180_000;
 
 export interface Tools {
   readonly jvm: KafkaJvm;
@@ -54,14 +63,25 @@ export async function startCluster(t: TestContext, plan: ClusterPlan): Promise<P
  * @throws Error with the whole output if the tool fails.
  */
 export async function mustRun({ server }: Tools, name: string, command: string, input?: string): Promise<string> {
-  const result = await server.tool(name, command.split(' '), input === undefined ? {} : { input });
+  const result = await server.tool(name, command.split(' '), {
+    timeoutMs: TOOL_TIMEOUT_MS,
+    ...(input !== undefined && { input }),
+  });
   assert.equal(result.code, 0, `${name} ${command}\n${result.stdout}${result.stderr}`);
   return result.stdout;
 }
 
 /** Calls a tool that may fail. */
 export function tryRun({ server }: Tools, name: string, command: string): Promise<ToolResult> {
-  return server.tool(name, command.split(' '));
+  return server.tool(name, command.split(' '), { timeoutMs: TOOL_TIMEOUT_MS });
+}
+
+/** Describes the SCRAM credentials of all users. */
+export async function describeUsers({ ours }: Tools, bootstrapServers: string): Promise<string> {
+  const args = ['--bootstrap-server', bootstrapServers, '--describe', '--entity-type', 'users'];
+  const { code, stdout, stderr } = await runProgram(ours.bin('kafka-configs'), args, {});
+  assert.equal(code, 0, stdout + stderr);
+  return stdout;
 }
 
 /** Polls until the result meets the condition, which may be a falsy result. The error shows the last result. */

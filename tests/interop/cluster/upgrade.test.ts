@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Distribution, requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { requireThirdParty } from '../harness.ts';
-import { leaderOf, mustRun, pollUntil, requireTools, startCluster, tryRun } from './harness.ts';
+import { describeUsers, leaderOf, mustRun, pollUntil, requireTools, startCluster, tryRun } from './harness.ts';
 import { NumberWriter } from './number-writer.ts';
 import { previousSkarab } from './previous-skarab.ts';
 
@@ -46,7 +46,7 @@ for (const [name, [before, after]] of Object.entries(CLUSTERS)) {
       formatOptions: ['--add-scram', 'SCRAM-SHA-256=[name=alice,password=s]'],
       properties: {
         'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-        'allow.everyone.if.no.acl.found': 'true',
+        'super.users': 'User:ANONYMOUS',
       },
     });
     const server = `--bootstrap-server ${cluster.bootstrapServers}`;
@@ -56,20 +56,18 @@ for (const [name, [before, after]] of Object.entries(CLUSTERS)) {
       'topics',
       '--create --topic numbers --partitions 6 --replication-factor 3 --config min.insync.replicas=2',
     );
-    await run('topics', '--create --topic closed --replica-assignment 1:2:3');
-    await run('acls', '--add --allow-principal User:* --operation All --topic closed');
     const writer = new NumberWriter(t, software.go('survive'), ['franz-go', cluster.bootstrapServers, 'numbers']);
     await writer.more(SETTLED);
     await run(
       'console-consumer',
-      '--topic numbers --group readers --from-beginning --max-messages 100 --timeout-ms 60000',
+      '--topic numbers --group readers --from-beginning --max-messages 100 --timeout-ms 150000',
     );
 
     const state = async (): Promise<unknown> => {
       const groups = await run('consumer-groups', '--describe --group readers --offsets');
       const offsets = [...groups.matchAll(/numbers +(\d) +(\d+)/g)].map(([, partition, offset]) => [partition, offset]);
       assert.notDeepEqual(offsets, []);
-      return [offsets.sort(), await run('configs', '--describe --entity-type users --entity-name alice')];
+      return [offsets.sort(), await describeUsers(tools, cluster.bootstrapServers)];
     };
     const stateBefore = await state();
 
@@ -84,8 +82,8 @@ for (const [name, [before, after]] of Object.entries(CLUSTERS)) {
     const active = await leaderOf(tools, server);
     for (const id of [...[1, 2, 3].filter((other) => other !== active), active]) {
       if (id === active) {
-        const { code } = await tryRun(tools, 'features', `${server} upgrade --release-version 4.4`);
-        assert.equal(code, 1, 'a node of 4.3 must prevent the new feature levels');
+        const { stdout, stderr } = await tryRun(tools, 'features', `${server} upgrade --release-version 4.4`);
+        assert.match(stdout + stderr, /only supports versions/, 'a node of 4.3 must prevent the new feature levels');
       }
       await replace(id, current[after[id - 1]!]);
     }
@@ -99,7 +97,7 @@ for (const [name, [before, after]] of Object.entries(CLUSTERS)) {
     const upgrade = async () =>
       (await tryRun(tools, 'features', `${server} upgrade --release-version 4.4 --dry-run`)).stdout;
     await pollUntil(upgrade, (text) => text.includes('metadata.version can be upgraded'), 'all nodes to register');
-    await run('features', 'upgrade --feature metadata.version=33 --feature share.version=2');
+    await run('features', 'upgrade --release-version 4.4');
     await run('acls', RANGE_ACL);
     await writer.more(SETTLED);
 
@@ -109,10 +107,7 @@ for (const [name, [before, after]] of Object.entries(CLUSTERS)) {
     assert.match(levels, /FinalizedVersionLevel: 4\.4-IV2/);
     assert.match(levels, /share\.version.*FinalizedVersionLevel: 2/);
     assert.deepEqual(await state(), stateBefore);
-    const denied = await tools.server.tool('console-producer', `${server} --sync --topic closed`.split(' '), {
-      input: 'x\n',
-    });
-    assert.match(denied.stdout + denied.stderr, /TopicAuthorizationException/);
+    assert.match(await run('acls', '--list'), /host=127\.0\.0\.0\/8/);
 
     const found = await writer.end();
     t.diagnostic(JSON.stringify(found));

@@ -163,6 +163,17 @@ test('reads legacy offset commits and skips unknown record types', () => {
   assert.deepEqual(offsetsOf(host, 'g'), ['t:3 = 4']);
 });
 
+test('fails to load an offset commit of an unknown version, instead of skipping it', () => {
+  const host = new GroupHost();
+  const { key } = rawRecord(
+    GroupRecordType.LEGACY_OFFSET_COMMIT,
+    (writer) => encodeLegacyOffsetCommitKey(writer, newLegacyOffsetCommitKey({ group: 'g', topic: 't' }), 0),
+    () => {},
+  );
+  append(host, { timestamp: 1, key, value: Uint8Array.of(0, 99) });
+  assert.throws(() => host.elect(), /has version 99/);
+});
+
 test('a loaded group that exceeds group.max.size starts a rebalance', () => {
   const members = ['m1', 'm2', 'm3'].map((memberId) => ({
     memberId,
