@@ -36,7 +36,7 @@ const write = (fields: { firstOffset: bigint; lastOffset: bigint; deliveryCount:
   };
 };
 
-const read = (leaderEpoch = -1) => ({
+const read = (leaderEpoch = 0) => ({
   groupId: 'g',
   topics: [{ topicId: TOPIC, partitions: [{ partition: 0, leaderEpoch }] }],
 });
@@ -70,6 +70,21 @@ test('written state can be read, before and after the log is reloaded', () => {
 
   assert.deepEqual(host.request('read', read()), expected);
   assert.deepEqual(new ShareHost({}, host.log).request('read', read()), expected);
+});
+
+test('a late write takes back neither the start offset nor the count of completed records', () => {
+  const host = new ShareHost();
+  host.request('initialize', initialize());
+  const progressAfter = (startOffset: bigint, deliveryCompleteCount: number) => {
+    const data = { partition: 0, stateEpoch: 1, leaderEpoch: 0, startOffset, deliveryCompleteCount, stateBatches: [] };
+    host.request('write', { groupId: read().groupId, topics: [{ topicId: TOPIC, partitions: [data] }] });
+    const summary = host.request('readSummary', read())!.results[0]!.partitions[0]!;
+    return [summary.startOffset, summary.deliveryCompleteCount];
+  };
+  assert.deepEqual(progressAfter(20n, 3), [20n, 3]);
+  assert.deepEqual(progressAfter(10n, 7), [20n, 3]);
+  assert.deepEqual(progressAfter(20n, 2), [20n, 3]);
+  assert.deepEqual(progressAfter(21n, 0), [21n, 0]);
 });
 
 test('a read by a new leader fences writes of the old leader', () => {

@@ -96,3 +96,17 @@ test('a new target assignment waits for share.assignment.interval.ms', () => {
   host.advance(200);
   assert.ok(epochOf('anna', first) > first);
 });
+
+test('a member that joins an empty group does not wait for share.assignment.interval.ms', () => {
+  const host = new GroupHost({ config: { shareAssignmentIntervalMs: 4000 } });
+  host.setTopics([orders(2)]);
+  host.elect();
+  const epochOf = (memberId: string, memberEpoch: number): number =>
+    host.ask(
+      'shareGroupHeartbeat',
+      newShareGroupHeartbeatRequest({ groupId: 'g', memberId, memberEpoch, subscribedTopicNames: ['orders'] }),
+    ).memberEpoch;
+  const first = epochOf('anna', 0);
+  epochOf('anna', -1);
+  assert.equal(epochOf('bert', 0), first + 2);
+});

@@ -65,7 +65,7 @@ async function coordinator(r: Recorder, topicId: string): Promise<void> {
 }
 
 async function states(r: Recorder, topicId: string): Promise<void> {
-  const read = (partition = 0, leaderEpoch = -1, id = topicId) =>
+  const read = (partition = 0, leaderEpoch = 3, id = topicId) =>
     newReadShareGroupStateRequest(of(id, { partition, leaderEpoch }));
   const summary = (partition = 0, id = topicId) =>
     newReadShareGroupStateSummaryRequest(of(id, { partition, leaderEpoch: -1 }));
@@ -120,6 +120,10 @@ async function states(r: Recorder, topicId: string): Promise<void> {
   await r.call('a first state of an unknown partition', ApiKey.INITIALIZE_SHARE_GROUP_STATE, 0, initialize(7));
   await r.call('a first state of a negative partition', ApiKey.INITIALIZE_SHARE_GROUP_STATE, 0, initialize(-1));
   await r.call('a first state in an older epoch', ApiKey.INITIALIZE_SHARE_GROUP_STATE, 0, initialize(0, 0));
+  await r.call('a first state in a negative epoch', ApiKey.INITIALIZE_SHARE_GROUP_STATE, 0, initialize(0, -1));
+  await r.call('a read in a negative epoch', ApiKey.READ_SHARE_GROUP_STATE, 0, read(0, -1));
+  await r.call('a write in a negative leader epoch', ApiKey.WRITE_SHARE_GROUP_STATE, 1, write({ leaderEpoch: -1 }));
+  await r.call('a write in a negative state epoch', ApiKey.WRITE_SHARE_GROUP_STATE, 1, write({ stateEpoch: -1 }));
   await r.call('a read by a leader', ApiKey.READ_SHARE_GROUP_STATE, 0, read(0, 3));
   await r.call('a read by an older leader', ApiKey.READ_SHARE_GROUP_STATE, 0, read(0, 2));
   await r.call('a write by an older leader', ApiKey.WRITE_SHARE_GROUP_STATE, [0, 1], write({ leaderEpoch: 2 }));
@@ -151,6 +155,7 @@ async function states(r: Recorder, topicId: string): Promise<void> {
   );
 
   await r.call('a read after the second write', ApiKey.READ_SHARE_GROUP_STATE, 0, read());
+  await r.call('a summary after the second write', ApiKey.READ_SHARE_GROUP_STATE_SUMMARY, 1, summary());
   await r.call('a second initialization', ApiKey.INITIALIZE_SHARE_GROUP_STATE, 0, initialize(0, 2, 100n));
   await r.call('a read after the second initialization', ApiKey.READ_SHARE_GROUP_STATE, 0, read());
   await r.call('a summary after the second initialization', ApiKey.READ_SHARE_GROUP_STATE_SUMMARY, 1, summary());
@@ -388,7 +393,7 @@ async function outcome(r: Recorder, topicId: string): Promise<void> {
     'the persisted state at the end',
     ApiKey.READ_SHARE_GROUP_STATE,
     0,
-    newReadShareGroupStateRequest(of(topicId, { partition: 0, leaderEpoch: -1 })),
+    newReadShareGroupStateRequest(of(topicId, { partition: 0, leaderEpoch: 0 })),
     {
       // The records that the end of the session has released are persisted slightly later.
       until: ({ results }: { results: { partitions: { stateBatches: unknown[] }[] }[] }) =>
@@ -409,37 +414,6 @@ async function outcome(r: Recorder, topicId: string): Promise<void> {
 
 export const shareScript: Script = {
   name: 'share',
-  differences: [
-    {
-      title: 'an unknown topic',
-      reason:
-        'JVM Kafka has no topic name to authorize and fails, after adding the topic to the session; KIP-932 specifies UNKNOWN_TOPIC_ID',
-      ours: `ShareFetch v2: {
-  throttleTimeMs: 0
-  errorCode: 0
-  errorMessage: null
-  acquisitionLockTimeoutMs: 30000
-  responses: [
-    {
-      topicId: <topic 2>
-      partitions: [
-        {
-          partitionIndex: 0
-          errorCode: 100
-          errorMessage: null
-          acknowledgeErrorCode: 0
-          acknowledgeErrorMessage: null
-          currentLeader: { leaderId: 0, leaderEpoch: 0 }
-          records: []
-          acquiredRecords: []
-        }
-      ]
-    }
-  ]
-  nodeEndpoints: []
-}`,
-    },
-  ],
   run: async (r) => {
     const topicId = await makeTopic(r, 'share-topic', { partitions: 2 });
     await coordinator(r, topicId);

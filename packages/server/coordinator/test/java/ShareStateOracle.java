@@ -89,6 +89,7 @@ public class ShareStateOracle {
             ShareStateOracle.class.getClassLoader(),
             new Class<?>[] {CoordinatorMetadataImage.TopicMetadata.class},
             (proxy, method, args) -> {
+                if (method.getName().equals("name")) return "topic";
                 if (!method.getName().equals("partitionCount")) throw new UnsupportedOperationException(method.getName());
                 return TOPIC_PARTITIONS;
             });

@@ -9,11 +9,11 @@ import { type Decision, decided } from '../../runtime/decision.ts';
 import { type ShareRecord, shareStateTombstone } from '../records/share-record.ts';
 import type { SharePartitionKey } from '../share-partition-key.ts';
 import type { ShareStateShard } from '../share-state-shard.ts';
-import { checkExists, checkPartition, rejectedWith, type StateResult } from './state-result.ts';
+import { checkExists, checkNotNegative, rejectedWith, type StateResult } from './state-result.ts';
 
 /** Decides the deletion of one share state. If the state does not exist, succeeds without writing a record. */
 export function deleteState(shard: ShareStateShard, key: SharePartitionKey): Decision<StateResult, ShareRecord> {
-  const wrong = checkPartition(key) ?? checkExists(shard, key);
+  const wrong = checkNotNegative(key) ?? checkExists(shard, key);
   if (wrong !== null) return rejectedWith(key, wrong);
   const records = shard.get(key) === undefined ? [] : [shareStateTombstone(key)];
   return decided(records, { partition: key.partition, errorCode: ErrorCode.NONE, errorMessage: null });

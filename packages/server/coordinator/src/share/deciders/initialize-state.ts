@@ -9,7 +9,7 @@ import { type ShareRecord, shareSnapshotRecord } from '../records/share-record.t
 import type { SharePartitionKey } from '../share-partition-key.ts';
 import type { ShareStateShard } from '../share-state-shard.ts';
 import { UNINITIALIZED, UNINITIALIZED_EPOCH } from '../state/share-group-offset.ts';
-import { checkExists, checkPartition, checkStateEpoch, rejectedWith, type StateResult } from './state-result.ts';
+import { checkExists, checkNotNegative, checkStateEpoch, rejectedWith, type StateResult } from './state-result.ts';
 
 /** Decides the initial state of a partition, or its state after its offsets were altered. */
 export function initializeState(
@@ -19,7 +19,7 @@ export function initializeState(
   nowMs: number,
 ): Decision<StateResult, ShareRecord> {
   const state = shard.get(key);
-  const wrong = checkPartition(key) ?? checkStateEpoch(state, stateEpoch) ?? checkExists(shard, key);
+  const wrong = checkNotNegative(key, { stateEpoch }) ?? checkStateEpoch(state, stateEpoch) ?? checkExists(shard, key);
   if (wrong !== null) return rejectedWith(key, wrong);
 
   const record = shareSnapshotRecord(key, {

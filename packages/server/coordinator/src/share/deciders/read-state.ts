@@ -19,7 +19,7 @@ import type { ShareRecord } from '../records/share-record.ts';
 import type { SharePartitionKey } from '../share-partition-key.ts';
 import type { ShareStateShard } from '../share-state-shard.ts';
 import { UNINITIALIZED, UNINITIALIZED_EPOCH } from '../state/share-group-offset.ts';
-import { checkExists, checkLeaderEpoch, checkPartition, rejectedWith, type StateResult } from './state-result.ts';
+import { checkExists, checkLeaderEpoch, checkNotNegative, rejectedWith, type StateResult } from './state-result.ts';
 import { stateChangeRecord } from './write-state.ts';
 
 /** Decides a read by the partition's leader. */
@@ -29,7 +29,7 @@ export function readState(
   { leaderEpoch }: ReadShareGroupStateRequestPartitionData,
   nowMs: number,
 ): Decision<StateResult | ReadShareGroupStateResponsePartitionResult, ShareRecord> {
-  const negative = checkPartition(key);
+  const negative = checkNotNegative(key, { leaderEpoch });
   if (negative !== null) return rejectedWith(key, negative);
 
   const state = shard.get(key);
@@ -44,7 +44,7 @@ export function readState(
     stateEpoch,
     stateBatches: [...stateBatches],
   });
-  if (leaderEpoch === -1 || leaderEpoch === state.leaderEpoch) return answered(result);
+  if (leaderEpoch === state.leaderEpoch) return answered(result);
 
   const change = { leaderEpoch, startOffset, deliveryCompleteCount, stateBatches: [] };
   return decided([stateChangeRecord(shard, state, change, nowMs)], result);
@@ -58,7 +58,7 @@ export function readStateSummary(
   shard: ShareStateShard,
   key: SharePartitionKey,
 ): Decision<StateResult | ReadShareGroupStateSummaryResponsePartitionResult, ShareRecord> {
-  const wrong = checkPartition(key) ?? checkExists(shard, key);
+  const wrong = checkNotNegative(key) ?? checkExists(shard, key);
   if (wrong !== null) return rejectedWith(key, wrong);
 
   const offset = shard.get(key)?.offset;

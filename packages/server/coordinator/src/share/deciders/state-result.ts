@@ -3,7 +3,7 @@
  */
 import { defaultErrorMessage, ErrorCode } from '@skarab/protocol';
 import { answered, type Decision } from '../../runtime/decision.ts';
-import { NEGATIVE_PARTITION } from '../error-messages.ts';
+import { NEGATIVE_LEADER_EPOCH, NEGATIVE_PARTITION, NEGATIVE_STATE_EPOCH } from '../error-messages.ts';
 import type { ShareRecord } from '../records/share-record.ts';
 import type { SharePartitionKey } from '../share-partition-key.ts';
 import type { SharePartitionState, ShareStateShard } from '../share-state-shard.ts';
@@ -34,21 +34,25 @@ export function rejectedWith(
   return answered({ partition: key.partition, errorCode: error, errorMessage: text });
 }
 
-/** Returns a problem if the partition number is negative. */
-export function checkPartition({ partition }: SharePartitionKey): StateProblem | null {
-  return partition < 0 ? { error: ErrorCode.INVALID_REQUEST, text: NEGATIVE_PARTITION } : null;
+/** Returns a problem if the partition number or one of the given epochs is negative. */
+export function checkNotNegative(
+  { partition }: SharePartitionKey,
+  { leaderEpoch = 0, stateEpoch = 0 }: { readonly leaderEpoch?: number; readonly stateEpoch?: number } = {},
+): StateProblem | null {
+  const error = ErrorCode.INVALID_REQUEST;
+  if (partition < 0) return { error, text: NEGATIVE_PARTITION };
+  if (leaderEpoch < 0) return { error, text: NEGATIVE_LEADER_EPOCH };
+  return stateEpoch < 0 ? { error, text: NEGATIVE_STATE_EPOCH } : null;
 }
 
-/** Returns a problem if the request's leader epoch is stale. A leader epoch of -1 skips the check. */
+/** Returns a problem if the request's leader epoch is stale. */
 export function checkLeaderEpoch(state: SharePartitionState, leaderEpoch: number): StateProblem | null {
-  const isFenced = leaderEpoch !== -1 && state.leaderEpoch > leaderEpoch;
-  return isFenced ? problem(ErrorCode.FENCED_LEADER_EPOCH) : null;
+  return state.leaderEpoch > leaderEpoch ? problem(ErrorCode.FENCED_LEADER_EPOCH) : null;
 }
 
-/** Returns a problem if the request's state epoch is stale. A state epoch of -1 skips the check. */
+/** Returns a problem if the request's state epoch is stale. */
 export function checkStateEpoch(state: SharePartitionState | undefined, stateEpoch: number): StateProblem | null {
-  const isFenced = stateEpoch !== -1 && (state?.stateEpoch ?? stateEpoch) > stateEpoch;
-  return isFenced ? problem(ErrorCode.FENCED_STATE_EPOCH) : null;
+  return (state?.stateEpoch ?? stateEpoch) > stateEpoch ? problem(ErrorCode.FENCED_STATE_EPOCH) : null;
 }
 
 /** Returns a problem if the cluster does not have the partition. */

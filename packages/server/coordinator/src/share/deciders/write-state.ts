@@ -15,7 +15,7 @@ import type { StateBatch } from '../state/state-batch.ts';
 import {
   checkExists,
   checkLeaderEpoch,
-  checkPartition,
+  checkNotNegative,
   checkStateEpoch,
   rejectedWith,
   type StateResult,
@@ -28,7 +28,7 @@ export function writeState(
   data: WriteShareGroupStateRequestPartitionData,
   nowMs: number,
 ): Decision<StateResult, ShareRecord> {
-  const negative = checkPartition(key);
+  const negative = checkNotNegative(key, data);
   if (negative !== null) return rejectedWith(key, negative);
   const state = shard.get(key);
   if (state === undefined) return rejectedWith(key, { error: ErrorCode.INVALID_REQUEST, text: WRITE_UNINITIALIZED });
@@ -44,7 +44,7 @@ export function writeState(
 /** The fields of a state that an update changes. */
 export interface StateChange {
   readonly leaderEpoch: number;
-  /** The new start offset; -1 keeps the current start offset. */
+  /** The new start offset. A value below the current one, such as -1, is ignored. */
   readonly startOffset: bigint;
   readonly deliveryCompleteCount: number;
   readonly stateBatches: readonly StateBatch[];
@@ -54,9 +54,11 @@ export interface StateChange {
 export function stateChangeRecord(
   shard: ShareStateShard,
   { key, offset, updateCount }: SharePartitionState,
-  { leaderEpoch, startOffset, deliveryCompleteCount, stateBatches }: StateChange,
+  change: StateChange,
   nowMs: number,
 ): ShareRecord {
+  const { leaderEpoch, stateBatches } = change;
+  const { startOffset, deliveryCompleteCount } = furthest(offset, change);
   if (updateCount < shard.config.snapshotUpdateRecordsPerSnapshot)
     return shareUpdateRecord(key, {
       snapshotEpoch: offset.snapshotEpoch,
@@ -66,15 +68,22 @@ export function stateChangeRecord(
       stateBatches: combineStateBatches([], stateBatches, startOffset),
     });
 
-  const newStartOffset = startOffset === -1n ? offset.startOffset : startOffset;
   return shareSnapshotRecord(key, {
     snapshotEpoch: offset.snapshotEpoch + 1,
     stateEpoch: offset.stateEpoch,
     leaderEpoch,
-    startOffset: newStartOffset,
+    startOffset,
     deliveryCompleteCount,
-    stateBatches: combineStateBatches(offset.stateBatches, stateBatches, newStartOffset),
+    stateBatches: combineStateBatches(offset.stateBatches, stateBatches, startOffset),
     createTimestampMs: BigInt(nowMs),
     writeTimestampMs: BigInt(nowMs),
   });
+}
+
+type Progress = Pick<StateChange, 'startOffset' | 'deliveryCompleteCount'>;
+
+/** Writes can arrive out of order, and a late one must not take back the progress of the group. */
+function furthest(a: Progress, b: Progress): Progress {
+  if (a.startOffset !== b.startOffset) return a.startOffset > b.startOffset ? a : b;
+  return a.deliveryCompleteCount > b.deliveryCompleteCount ? a : b;
 }

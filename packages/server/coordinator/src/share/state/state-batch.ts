@@ -25,10 +25,3 @@ export function stateBatchOf({ firstOffset, lastOffset, deliveryState, deliveryC
 export function compareDelivery(a: StateBatch, b: StateBatch): number {
   return a.deliveryCount - b.deliveryCount || a.deliveryState - b.deliveryState;
 }
-
-/** Orders batches by offsets, then by delivery progress. */
-export function compareStateBatches(a: StateBatch, b: StateBatch): number {
-  if (a.firstOffset !== b.firstOffset) return a.firstOffset < b.firstOffset ? -1 : 1;
-  if (a.lastOffset !== b.lastOffset) return a.lastOffset < b.lastOffset ? -1 : 1;
-  return compareDelivery(a, b);
-}
