@@ -236,5 +236,7 @@ function defaultsFor(brokers: number): Readonly<Record<string, string>> {
     'offsets.topic.replication.factor': replicationFactor,
     'transaction.state.log.replication.factor': replicationFactor,
     'transaction.state.log.min.isr': String(Math.min(2, brokers)),
+    'share.coordinator.state.topic.replication.factor': replicationFactor,
+    'share.coordinator.state.topic.min.isr': String(Math.min(2, brokers)),
   };
 }
