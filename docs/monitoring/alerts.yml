@@ -168,6 +168,26 @@ groups:
         annotations:
           summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind"
           runbook: docs/monitoring/README.md#kafkaconsumerlagging
+      - alert: KafkaDeadLettersWaiting
+        expr: sum by (cluster, group) (skarab_dead_letters_pending) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} records of share group {{ $labels.group }} are waiting for its dead letter queue"
+          runbook: docs/monitoring/README.md#kafkadeadletterswaiting
+      - alert: KafkaDeadLettersLost
+        # The series of a group appears with its first dead letter, so its first value can already be a loss.
+        expr: >-
+          max by (cluster, group) (
+            increase(skarab_dead_letters_lost_total[30m]) > 0
+            or (skarab_dead_letters_lost_total > 0 unless skarab_dead_letters_lost_total offset 30m)
+          )
+        labels:
+          severity: critical
+        annotations:
+          summary: "Share group {{ $labels.group }} has archived records without appending them to its dead letter queue"
+          runbook: docs/monitoring/README.md#kafkadeadletterslost
   - name: kafka-operator
     rules:
       - alert: KafkaOperatorWithoutLeader

@@ -116,6 +116,12 @@ export const kipTable: readonly KipRow[] = [
   [1166, 'High watermark in replica fetches', 'partly', 'for the metadata log'],
   [1170, 'Bootstrap records in the first snapshot', 'served', ''],
   [1186, 'Controllers join the quorum automatically', 'served', ''],
+  [
+    1191,
+    'Dead letter queues of share groups',
+    'served',
+    'during an outage of the queue, records wait instead of being archived',
+  ],
   [1228, 'Transaction version in WriteTxnMarkers', 'served', ''],
   [1241, 'Delayed upload to tiered storage', 'served', ''],
   [1251, 'Epochs of assigned partitions', 'served', ''],

@@ -26,6 +26,8 @@ const healthy: Situation = {
   skarab_partitions_on_one_host: '0x90',
   skarab_log_quarantined_directories: '0x90',
   skarab_tiered_blocked_replicas: '0x90',
+  'skarab_dead_letters_pending{group="g"}': '0x88 5x2',
+  'skarab_dead_letters_lost_total{group="g"}': '2x90',
   skarab_log_directory_size_bytes: '1000x90',
   skarab_log_directory_available_bytes: '500x90',
   kafka_network_socketserver_networkprocessoravgidle_percent: '0.5x90',
@@ -72,6 +74,8 @@ const situations: Readonly<Record<string, Situation>> = {
   KafkaLocalRetentionBlocked: { skarab_tiered_blocked_replicas: '1x90' },
   KafkaRemoteStorageFailing: { kafka_server_brokertopicmetrics_remotefetcherrors_total: '0+1x90' },
   KafkaConsumerLagging: { 'kafka_consumergroup_group_max_lag_seconds{group="g"}': '1000x90' },
+  KafkaDeadLettersWaiting: { 'skarab_dead_letters_pending{group="g"}': '3x90' },
+  KafkaDeadLettersLost: { 'skarab_dead_letters_lost_total{group="new"}': '_x85 3x5' },
   KafkaOperatorWithoutLeader: {
     'skarab_operator_leader{instance="a"}': '1x10',
     'skarab_operator_leader{instance="b"}': '0x10',

@@ -3,7 +3,12 @@ import { test } from 'node:test';
 import { machineFactory, readSteps, root } from '../../harness/guide.ts';
 import { freePorts } from '../../harness/ports.ts';
 
-for (const page of ['README.md', 'docs/getting-started.md', 'docs/deploy/http-security.md']) {
+for (const page of [
+  'README.md',
+  'docs/getting-started.md',
+  'docs/dead-letter-queues.md',
+  'docs/deploy/http-security.md',
+]) {
   test(`the commands of ${page} work in a clone`, async (t) => {
     const [port, controllerPort] = await freePorts(2);
     const options = `--listen-addr 127.0.0.1:${port} --controller-listener 127.0.0.1:${controllerPort} --log-dir ~/data`;

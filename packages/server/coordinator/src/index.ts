@@ -45,7 +45,12 @@ export type { FetchedBatch, FetchedRecords } from './share-partition/fetched-rec
 export type { SharePartitionSettings } from './share-partition/in-flight-records.ts';
 export type { PersistedState } from './share-partition/persisted-state.ts';
 export { AcknowledgeType } from './share-partition/record-state.ts';
-export { SharePartition, type SharePartitionEffect, type WriteStateEffect } from './share-partition/share-partition.ts';
+export {
+  type DeadLetterEffect,
+  SharePartition,
+  type SharePartitionEffect,
+  type WriteStateEffect,
+} from './share-partition/share-partition.ts';
 export type { ShareProblem } from './share-partition/share-problem.ts';
 // Transaction coordinator
 export type { TopicPartition } from './transaction/partition-set.ts';

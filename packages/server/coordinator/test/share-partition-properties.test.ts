@@ -7,10 +7,16 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildBatch } from '@skarab/records';
 import { seeds } from '../../../../tests/harness/seeds.ts';
-import { AcknowledgeType, type AcquiredRecords, SharePartition, type WriteStateEffect } from '../src/index.ts';
+import {
+  AcknowledgeType,
+  type AcquiredRecords,
+  type DeadLetterEffect,
+  SharePartition,
+  type WriteStateEffect,
+} from '../src/index.ts';
 import { combineStateBatches } from '../src/share/state/combine-state-batches.ts';
 import type { StateBatch } from '../src/share/state/state-batch.ts';
-import { RecordState } from '../src/share-partition/record-state.ts';
+import { isTerminal, RecordState } from '../src/share-partition/record-state.ts';
 import { LOCK_MS, SharePartitionWorld, type WorldObserver } from './share-partition-world.ts';
 
 /** Checks every delivery, and stores persisted state as the share coordinator does. */
@@ -19,6 +25,10 @@ class Watcher implements WorldObserver {
   readonly #deliveries = new Map<number, number>();
   /** Offsets that must not be delivered again. */
   readonly done = new Set<number>();
+  /** Offsets in the dead letter queue. */
+  readonly lettered = new Set<number>();
+  /** Offsets that were accepted, or acknowledged as gaps. */
+  readonly processed = new Set<number>();
   deliveryCount = 0;
   startOffset = 0n;
   batches: readonly StateBatch[] = [];
@@ -45,6 +55,7 @@ class Watcher implements WorldObserver {
     for (const [index, type] of types.entries()) {
       const offset = firstOffset + index;
       const holder = this.#holders.get(offset);
+      if (type === AcknowledgeType.ACCEPT || type === AcknowledgeType.GAP) this.processed.add(offset);
       if (type === AcknowledgeType.RELEASE) this.#holders.delete(offset);
       else if (type !== AcknowledgeType.RENEW) this.done.add(offset);
       else if (holder !== undefined) this.#holders.set(offset, { ...holder, untilMs: askedMs + LOCK_MS });
@@ -54,6 +65,14 @@ class Watcher implements WorldObserver {
   onReleased(memberId: string, isPersisted: boolean): void {
     if (!isPersisted) return;
     for (const [offset, holder] of this.#holders) if (holder.memberId === memberId) this.#holders.delete(offset);
+  }
+
+  onDeadLettered({ firstOffset, lastOffset }: DeadLetterEffect): void {
+    for (let offset = firstOffset; offset <= lastOffset; offset++) {
+      assert.ok(!this.lettered.has(offset), `offset ${offset} is already in the dead letter queue`);
+      this.lettered.add(offset);
+      this.done.add(offset);
+    }
   }
 
   onWrite({ startOffset, stateBatches }: WriteStateEffect): void {
@@ -84,7 +103,10 @@ test('records have one owner and exact delivery counts, completed ones are not r
   for (const seed of seeds(300)) {
     const watcher = new Watcher();
     const isOrderly = seed % 2 === 0;
-    const world = new SharePartitionWorld(seed, watcher, isOrderly ? orderly : everything);
+    const world = new SharePartitionWorld(seed, watcher, {
+      ...(isOrderly ? orderly : everything),
+      hasDeadLetterQueue: seed % 3 === 0,
+    });
     watcher.startOffset = BigInt(world.initial.startOffset);
     watcher.batches = world.initial.stateBatches.map((batch) => ({
       ...batch,
@@ -117,6 +139,39 @@ test('records have one owner and exact delivery counts, completed ones are not r
   assert.ok(deliveryCount > 1000);
 });
 
+test('with a dead letter queue, a record is completed only if it was accepted or has reached the queue', () => {
+  let letterCount = 0;
+
+  for (const seed of seeds(200)) {
+    const watcher = new Watcher();
+    const world = new SharePartitionWorld(seed, watcher, { ...orderly, failsWrites: true, hasDeadLetterQueue: true });
+    const { startOffset, stateBatches } = world.initial;
+    const wasCompleted = (offset: number): boolean =>
+      stateBatches.some(
+        ({ firstOffset, lastOffset, deliveryState }) =>
+          firstOffset <= offset && offset <= lastOffset && isTerminal(deliveryState as RecordState),
+      );
+
+    let checkedOffset = startOffset;
+    for (let step = 0; step < 200; step++) {
+      world.step();
+      for (; checkedOffset < world.partition.startOffset; checkedOffset++) {
+        const isSafe = watcher.processed.has(checkedOffset) || watcher.lettered.has(checkedOffset);
+        assert.ok(isSafe || wasCompleted(checkedOffset), `seed ${seed} loses offset ${checkedOffset}`);
+      }
+    }
+
+    world.settle();
+    const stuck = [...world.partition.inFlight()].filter(
+      ({ deliveryState }) => deliveryState === RecordState.ARCHIVING,
+    );
+    assert.deepEqual(stuck, [], `seed ${seed}`);
+    letterCount += watcher.lettered.size;
+  }
+
+  assert.ok(letterCount > 1000);
+});
+
 test('rejects acknowledgements by members that have not acquired the records', () => {
   const partition = new SharePartition({
     settings: () => ({
@@ -124,6 +179,7 @@ test('rejects acknowledgements by members that have not acquired the records', (
       deliveryCountLimit: 5,
       maxRecordLocks: 100,
       renewAcknowledgeEnable: true,
+      hasDeadLetterQueue: false,
     }),
     resetOffset: () => 0,
   });
@@ -151,7 +207,7 @@ test('rejects acknowledgements by members that have not acquired the records', (
 test('rejects the renewal of locks if share.renew.acknowledge.enable is false', () => {
   const settings = { recordLockDurationMs: LOCK_MS, deliveryCountLimit: 5, maxRecordLocks: 100 };
   const partition = new SharePartition({
-    settings: () => ({ ...settings, renewAcknowledgeEnable: false }),
+    settings: () => ({ ...settings, renewAcknowledgeEnable: false, hasDeadLetterQueue: false }),
     resetOffset: () => 0,
   });
   partition.initialize();

@@ -7,6 +7,7 @@ import { ErrorCode } from '@skarab/protocol';
 import { buildBatch, buildEndTransactionMarkerBatch, ControlRecordType } from '@skarab/records';
 import {
   type AcquiredRecords,
+  type DeadLetterEffect,
   type FetchedBatch,
   type PersistedState,
   SharePartition,
@@ -24,6 +25,8 @@ interface LogBatch extends FetchedBatch {
 export interface Step {
   readonly command: string;
   readonly lines: readonly string[];
+  /** True if a reverted change has led to a dead letter. JVM Kafka loses that letter. */
+  readonly isBetterThanJvm: boolean;
 }
 
 /** The duration of acquisition locks. */
@@ -36,6 +39,8 @@ export interface WorldObserver {
   onReleased(memberId: string, isPersisted: boolean): void;
   /** Called when a write starts. Writes are persisted in this order. */
   onWrite(write: WriteStateEffect): void;
+  /** Called when records have reached the dead letter queue. */
+  onDeadLettered(letter: DeadLetterEffect): void;
 }
 
 const members = ['alice', 'bob', 'carol'];
@@ -49,22 +54,33 @@ export interface WorldOptions {
    * Whether the log has gaps and aborted transactions; records that are archived because of these are not persisted.
    */
   readonly hasHoles: boolean;
+  /** Whether the group has a dead letter queue; with 'changing', it is enabled and disabled at random. */
+  readonly hasDeadLetterQueue: boolean | 'changing';
 }
 
-const everything: WorldOptions = { movesLogStart: true, failsWrites: true, hasHoles: true };
+const everything: WorldOptions = {
+  movesLogStart: true,
+  failsWrites: true,
+  hasHoles: true,
+  hasDeadLetterQueue: 'changing',
+};
 
 export class SharePartitionWorld {
   readonly random: Random;
   readonly steps: Step[] = [];
   readonly log: LogBatch[] = [];
   readonly aborted: { producerId: number; firstOffset: number }[] = [];
-  readonly settings: SharePartitionSettings;
+  settings: SharePartitionSettings;
   partition: SharePartition;
   nowMs = 1000;
   #lines: string[] = [];
   #token = 0;
   /** Pending writes. */
   #writes: WriteStateEffect[] = [];
+  /** Pending appends to the dead letter queue. */
+  #letters: DeadLetterEffect[] = [];
+  /** Whether an acknowledgement or a release has failed in this step. */
+  #hasReverted = false;
   readonly #observer: WorldObserver | null;
   /** The persisted state that the partition was initialized with. */
   initial!: PersistedState;
@@ -81,10 +97,27 @@ export class SharePartitionWorld {
       deliveryCountLimit: 1 + random.int(6),
       maxRecordLocks: 10 + random.int(60),
       renewAcknowledgeEnable: true,
+      hasDeadLetterQueue: false,
     };
     this.#buildLog();
     this.partition = new SharePartition({ settings: () => this.settings, resetOffset: () => 0 });
     this.#start();
+    this.#setDeadLetterQueue();
+  }
+
+  #setDeadLetterQueue(): void {
+    const wanted = this.#options.hasDeadLetterQueue;
+    const hasDeadLetterQueue = wanted === 'changing' ? this.random.int(2) === 0 : wanted;
+    this.settings = { ...this.settings, hasDeadLetterQueue };
+    this.#end(`dlq ${hasDeadLetterQueue}`);
+  }
+
+  #finishLetter(): void {
+    const [letter] = this.#letters.splice(this.random.int(Math.max(1, this.#letters.length)), 1);
+    if (letter === undefined) return;
+    this.#observer?.onDeadLettered(letter);
+    this.partition.onDeadLettered([letter]);
+    this.#end(`lettered ${letter.firstOffset}`);
   }
 
   #buildLog(): void {
@@ -149,7 +182,7 @@ export class SharePartitionWorld {
     for (let count = random.int(3) === 0 ? 1 + random.int(5) : 0; count > 0; count--) {
       if (random.int(3) === 0) offset += 1 + random.int(5);
       const lastOffset = offset + random.int(6);
-      const deliveryState = [0, 0, 2, 4][random.int(4)]!;
+      const deliveryState = [0, 0, 2, 3, 4][random.int(5)]!;
       stateBatches.push({ firstOffset: offset, lastOffset, deliveryState, deliveryCount: 1 + random.int(2) });
       offset = lastOffset + 1;
     }
@@ -168,7 +201,7 @@ export class SharePartitionWorld {
   step(): void {
     const { random } = this;
 
-    switch (random.int(10)) {
+    switch (random.int(11)) {
       case 0:
       case 1:
       case 2:
@@ -190,6 +223,10 @@ export class SharePartitionWorld {
         this.nowMs += random.int(60);
         this.partition.onTimer(this.nowMs);
         this.#end(`time ${this.nowMs}`);
+        break;
+      case 9:
+        if (random.int(20) === 0) this.#setDeadLetterQueue();
+        else this.#finishLetter();
         break;
       default:
         if (random.int(5) === 0 && this.#options.movesLogStart) this.#moveLogStart();
@@ -272,6 +309,7 @@ export class SharePartitionWorld {
   }
 
   #report(token: number, problem: { error: number; message: string } | null): void {
+    this.#hasReverted ||= problem !== null;
     this.#lines.push(`done ${token} ${problem === null ? 'ok' : `${problem.error} ${problem.message}`}`);
   }
 
@@ -291,9 +329,10 @@ export class SharePartitionWorld {
     this.#end(`written ${writeId} ${error}`);
   }
 
-  /** Completes all writes and lets all acquisition locks expire. */
+  /** Completes all writes and dead letters, and lets all acquisition locks expire. */
   settle(): void {
-    for (let turn = 0; turn < 3; turn++) {
+    for (let turn = 0; turn < 4; turn++) {
+      while (this.#letters.length > 0) this.#finishLetter();
       for (const write of this.#writes.splice(0)) this.#endWrite(write, ErrorCode.NONE);
       this.nowMs += LOCK_MS;
       this.partition.onTimer(this.nowMs);
@@ -310,7 +349,12 @@ export class SharePartitionWorld {
   #end(command: string): void {
     const { partition } = this;
     const written: string[] = [];
+    const letters: string[] = [];
     for (const effect of partition.takeEffects()) {
+      if (effect.type === 'deadLetter') {
+        this.#letters.push(effect);
+        letters.push(`letter ${effect.firstOffset}-${effect.lastOffset}/${effect.deliveryCount} ${effect.isRejected}`);
+      }
       if (effect.type !== 'write') continue;
       const { writeId, startOffset, deliveryCompleteCount, stateEpoch, stateBatches } = effect;
       this.#writes.push(effect);
@@ -327,7 +371,9 @@ export class SharePartitionWorld {
       (one) => ` ${one.firstOffset}-${one.lastOffset}/${one.deliveryState}/${one.deliveryCount}/${one.memberId}`,
     );
     const offsets = `offsets ${startOffset} ${endOffset} ${deliveryCompleteCount} ${next} ${partition.canAcquire}`;
-    this.steps.push({ command, lines: [...written, ...this.#lines, offsets, `records${records.join('')}`] });
+    const lines = [...written, ...this.#lines, ...letters, offsets, `records${records.join('')}`];
+    this.steps.push({ command, lines, isBetterThanJvm: this.#hasReverted && letters.length > 0 });
+    this.#hasReverted = false;
     this.#lines = [];
   }
 }

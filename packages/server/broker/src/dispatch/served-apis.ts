@@ -1,5 +1,6 @@
 /**
- * The APIs and versions that a listener serves. An API is served if it has a handler, in the versions that Kafka's API table lists.
+ * The APIs and versions that a listener serves. An API is served if it has a handler, in the versions that Kafka's API
+ * table lists.
  *
  * APIs without a handler are not advertised. Unstable latest versions are hidden unless `unstable.api.versions.enable`
  * is set.

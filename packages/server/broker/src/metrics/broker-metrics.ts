@@ -10,6 +10,7 @@ import type { MetadataCache } from '../metadata/metadata-cache.ts';
 import type { BrokerCoordinators } from '../node/broker-coordinators.ts';
 import type { BrokerReplication } from '../node/broker-replication.ts';
 import type { ReplicaSet } from '../replica/replica-set.ts';
+import { addDeadLetterMetrics } from './dead-letter-metrics.ts';
 import { addDescriptionMetrics } from './description-metrics.ts';
 import { addGroupMetrics } from './group-metrics.ts';
 import { addLoadTimes } from './load-time-metrics.ts';
@@ -26,7 +27,7 @@ export interface BrokerMetricsDependencies extends RequestPathDependencies {
   readonly replication: Pick<BrokerReplication, 'isrUpdates' | 'manager' | 'maxLag' | 'minFetchRate' | 'quotas'>;
   readonly lifecycle: BrokerLifecycle;
   readonly logs: LogManager;
-  readonly coordinators: Pick<BrokerCoordinators, 'groups' | 'transactions' | 'endOffsets'>;
+  readonly coordinators: Pick<BrokerCoordinators, 'groups' | 'transactions' | 'endOffsets' | 'deadLetterQueues'>;
   readonly clock: Clock;
 }
 
@@ -50,6 +51,7 @@ export function addBrokerMetrics(metrics: MetricsRegistry, deps: BrokerMetricsDe
   addLogMetrics(metrics, logs, clock);
   addGroupMetrics(metrics, { groups: coordinators.groups.view, endOffsets: coordinators.endOffsets, clock });
   addDescriptionMetrics(metrics, coordinators.groups.view);
+  addDeadLetterMetrics(metrics, coordinators.deadLetterQueues);
   addLoadTimes(metrics, 'group', coordinators.groups.driver, clock);
   addLoadTimes(metrics, 'transaction', coordinators.transactions.driver, clock);
   addRequestPathMetrics(metrics, deps);

@@ -96,6 +96,7 @@ function withCoordinators(options: BrokerOptions, components: ReplicaDependencie
     replicaManager: replication.manager,
     purgatory,
     producerIds,
+    requests,
     autoTopicCreation,
     interNodeChannels,
     clock: dataClock,

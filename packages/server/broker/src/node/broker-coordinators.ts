@@ -15,6 +15,7 @@ import {
 } from '@skarab/coordinator';
 import type { MetadataDelta, MetadataImage } from '@skarab/metadata';
 import { compressionTypeOf } from '@skarab/records';
+import type { BrokerRequests } from '../controller/broker-requests.ts';
 import type { ProducerIds } from '../controller/producer-ids.ts';
 import { buildClusterChange, buildClusterImage } from '../coordinator/cluster-image.ts';
 import type { CoordinatorDriver } from '../coordinator/coordinator-driver.ts';
@@ -39,10 +40,12 @@ import type { MetadataCache } from '../metadata/metadata-cache.ts';
 import type { Purgatory } from '../replica/purgatory.ts';
 import type { PartitionListener, ReplicaManager } from '../replica/replica-manager.ts';
 import type { ReplicaSet } from '../replica/replica-set.ts';
+import { BATCHES_PER_BROKER, DeadLetterQueues } from '../share/dead-letters/dead-letter-queues.ts';
+import { DeadLetterTopics } from '../share/dead-letters/dead-letter-topics.ts';
 import { EndOffsets } from '../share/end-offsets.ts';
 import { remoteShareState } from '../share/remote-share-state.ts';
 import { ShareConsumers } from '../share/share-consumers.ts';
-import { shareGroupSettings } from '../share/share-group-settings.ts';
+import { shareGroupSettings, shareVersionOf } from '../share/share-group-settings.ts';
 import { SharePartitionManager } from '../share/share-partition-manager.ts';
 import { SharePersister } from '../share/share-persister.ts';
 import type { InterNodeChannels } from './inter-node-channels.ts';
@@ -56,6 +59,7 @@ interface CoordinatorDependencies {
   readonly replicaManager: ReplicaManager;
   readonly purgatory: Purgatory;
   readonly producerIds: ProducerIds;
+  readonly requests: BrokerRequests;
   readonly autoTopicCreation: AutoTopicCreation;
   /** Creates the connections to other brokers. */
   readonly interNodeChannels: InterNodeChannels;
@@ -65,7 +69,6 @@ interface CoordinatorDependencies {
 }
 
 const TRANSACTION_VERSION_FEATURE = 'transaction.version';
-const SHARE_VERSION_FEATURE = 'share.version';
 /** The reconnect backoff is short, because callers also back off between requests. */
 const RECONNECT = { initialMs: 50, maxMs: 50 };
 /**
@@ -83,18 +86,22 @@ export class BrokerCoordinators {
   readonly shares: ShareCoordinatorHost;
   readonly shareConsumers: ShareConsumers;
   readonly sharePersister: SharePersister;
+  readonly deadLetterQueues: DeadLetterQueues;
   /** Looks up the end offsets from which the lag of share groups is computed. */
   readonly endOffsets: EndOffsets;
   readonly #markerPeers: NodeChannels;
   readonly #verificationPeers: NodeChannels;
   readonly #sharePeers: NodeChannels;
   readonly #endOffsetPeers: NodeChannels;
+  readonly #deadLetterPeers: NodeChannels;
 
   constructor(deps: CoordinatorDependencies) {
     this.#markerPeers = peersFor(deps, 'transaction-markers');
     this.#verificationPeers = peersFor(deps, 'transaction-verification');
     this.#sharePeers = peersFor(deps, 'share-state', SHARE_STATE_REQUESTS_IN_FLIGHT);
     this.#endOffsetPeers = peersFor(deps, 'end-offsets');
+    this.#deadLetterPeers = peersFor(deps, 'dead-letters', BATCHES_PER_BROKER);
+    this.deadLetterQueues = createDeadLetterQueues(deps, this.#deadLetterPeers);
     this.shares = createShares(deps);
     this.sharePersister = createPersister(deps, this.shares, this.#sharePeers);
     this.endOffsets = createEndOffsets(deps, this.#endOffsetPeers);
@@ -102,7 +109,7 @@ export class BrokerCoordinators {
     this.markers = this.#createMarkers(deps);
     this.transactions = this.#createTransactions(deps);
     this.verification = this.#createVerification(deps);
-    this.shareConsumers = createShareConsumers(deps, this.sharePersister);
+    this.shareConsumers = createShareConsumers(deps, this.sharePersister, this.deadLetterQueues);
     deps.replicaManager.listen(CONSUMER_OFFSETS_TOPIC, listenerOf(this.groups.driver));
     deps.replicaManager.listen(TRANSACTION_STATE_TOPIC, listenerOf(this.transactions.driver));
     deps.replicaManager.listen(SHARE_GROUP_STATE_TOPIC, listenerOf(this.shares.driver));
@@ -136,6 +143,8 @@ export class BrokerCoordinators {
     this.#verificationPeers.close();
     this.#sharePeers.close();
     this.#endOffsetPeers.close();
+    this.#deadLetterPeers.close();
+    this.deadLetterQueues.isClosed = true;
   }
 
   #createMarkers({ replicas, purgatory, config, clock }: CoordinatorDependencies): TransactionMarkers {
@@ -286,13 +295,32 @@ function createEndOffsets({ config, replicas, newestImage }: CoordinatorDependen
   return new EndOffsets({ nodeId, replicas, peers, leaderOf: (at) => leaderOf(newestImage(), at) });
 }
 
-function createShareConsumers(deps: CoordinatorDependencies, persister: SharePersister): ShareConsumers {
+function createDeadLetterQueues(deps: CoordinatorDependencies, peers: NodeChannels): DeadLetterQueues {
+  const { config, newestImage, requests, replicas, purgatory, clock, logger } = deps;
+  const topics = new DeadLetterTopics({
+    config,
+    image: newestImage,
+    leaderOf: (at) => leaderOf(newestImage(), at),
+    createTopics: (request) => requests.createTopics(request, undefined),
+    replicas,
+    purgatory,
+    peers,
+  });
+  return new DeadLetterQueues(topics, clock, logger.child({ component: 'dead letters' }));
+}
+
+function createShareConsumers(
+  deps: CoordinatorDependencies,
+  persister: SharePersister,
+  deadLetterQueues: DeadLetterQueues,
+): ShareConsumers {
   const { config, metadata, newestImage, replicas, purgatory, clock } = deps;
   return new ShareConsumers({
     partitions: new SharePartitionManager({
       replicas,
       settings: shareGroupSettings(config, newestImage),
       persister,
+      deadLetterQueues,
       clock,
     }),
     metadata,
@@ -304,7 +332,7 @@ function createShareConsumers(deps: CoordinatorDependencies, persister: SharePer
 }
 
 function hasShareGroups(image: MetadataImage): boolean {
-  return (image.features.finalizedVersions.get(SHARE_VERSION_FEATURE) ?? 0) >= 1;
+  return shareVersionOf(image) >= 1;
 }
 
 function peersFor(

@@ -19,7 +19,7 @@ test('a group reads only committed records if it is configured so, and others by
     get: (type: number, name: string) =>
       type === ConfigResourceType.GROUP && name === 'strict' ? overrides : new Map<string, string>(),
   };
-  const image = { configs } as unknown as MetadataImage;
+  const image = { configs, features: { finalizedVersions: new Map() } } as unknown as MetadataImage;
   const settingsOf = shareGroupSettings(
     new DynamicBrokerConfig(BrokerConfig.fromProperties(new Map(Object.entries(node)))),
     () => image,

@@ -11,6 +11,17 @@ import type { MetadataImage } from '@skarab/metadata';
 export interface ShareGroupSettings extends SharePartitionSettings {
   readonly autoOffsetReset: GroupConfig['shareAutoOffsetReset'];
   readonly isReadCommitted: boolean;
+  /** `errors.deadletterqueue.topic.name`; empty if the group has none. */
+  readonly deadLetterTopic: string;
+  /** `errors.deadletterqueue.copy.record.enable` */
+  readonly isDeadLetterCopied: boolean;
+}
+
+/** The `share.version` that introduces dead letter queues (KIP-1191). */
+const DEAD_LETTERS_VERSION = 2;
+
+export function shareVersionOf(image: MetadataImage): number {
+  return image.features.finalizedVersions.get('share.version') ?? 0;
 }
 
 /** Returns a lookup of group settings that always uses the latest metadata and broker configuration. */
@@ -28,6 +39,9 @@ export function shareGroupSettings(
       renewAcknowledgeEnable: group.shareRenewAcknowledgeEnable,
       autoOffsetReset: group.shareAutoOffsetReset,
       isReadCommitted: group.shareIsolationLevel === 'read_committed',
+      hasDeadLetterQueue: group.deadLetterTopic !== '' && shareVersionOf(image()) >= DEAD_LETTERS_VERSION,
+      deadLetterTopic: group.deadLetterTopic,
+      isDeadLetterCopied: group.isDeadLetterCopied,
     };
   };
 }

@@ -5,9 +5,11 @@
  * Writes are persisted one at a time, so a retried write cannot overwrite a later one. Two hosts in the same leader
  * epoch cannot fence each other's writes. So a new host waits for the previous host's writes to complete before it
  * reads the state.
+ *
+ * A fenced host still finishes its dead letters, because a member often rejects a record just before it leaves.
  * Source: kafka.server.share.SharePartition, SharePartitionManager.
  */
-import type { Clock, Timer } from '@skarab/base';
+import { type Clock, type Timer, withDeadline } from '@skarab/base';
 import {
   SharePartition,
   type SharePartitionEffect,
@@ -19,14 +21,19 @@ import type { TimestampAndOffset } from '@skarab/log';
 import { ErrorCode } from '@skarab/protocol';
 import type { Partition } from '../replica/partition.ts';
 import { RemoteSearches } from '../tiering/remote-searches.ts';
+import type { DeadLetterQueues } from './dead-letters/dead-letter-queues.ts';
+import { DeadLetterWriter } from './dead-letters/dead-letter-writer.ts';
 import type { ShareGroupSettings } from './share-group-settings.ts';
 import type { SharePersister } from './share-persister.ts';
 
 interface SharePartitionHostOptions {
   readonly key: SharePartitionKey;
   readonly replica: Partition;
+  /** False once the replica was removed from this broker. A removed replica still takes itself for the leader. */
+  readonly isHosted: () => boolean;
   readonly settings: () => ShareGroupSettings;
   readonly persister: SharePersister;
+  readonly deadLetterQueues: DeadLetterQueues;
   /** Resolves when the writes of the share partition's previous host have completed. */
   readonly previousWrites: Promise<void>;
   /** Called when the state cannot be read. The host must then be replaced. */
@@ -35,10 +42,13 @@ interface SharePartitionHostOptions {
 }
 
 const REMOTE_SEARCH_MS = 30_000;
+/** How long a new host waits for the dead letters of the previous one, before it appends them itself. */
+const HAND_OVER_MS = 1000;
 
 export class SharePartitionHost {
   readonly #options: SharePartitionHostOptions;
   readonly #shares: SharePartition;
+  readonly #deadLetters: DeadLetterWriter;
   readonly #leaderEpoch: number;
   readonly #waiters = new Set<() => void>();
   #writes: Promise<void>;
@@ -54,6 +64,14 @@ export class SharePartitionHost {
     this.#leaderEpoch = options.replica.leaderEpoch;
     this.#writes = options.previousWrites;
     this.#shares = new SharePartition({ settings: options.settings, resetOffset: () => this.#resetOffset() });
+    this.#deadLetters = new DeadLetterWriter({
+      groupId: options.key.groupId,
+      replica: options.replica,
+      settings: options.settings,
+      queues: options.deadLetterQueues,
+      isLeader: () => this.#isLeader,
+      onDone: (ranges) => this.apply((shares) => shares.onDeadLettered(ranges)),
+    });
   }
 
   get key(): SharePartitionKey {
@@ -70,8 +88,12 @@ export class SharePartitionHost {
 
   /** Whether this broker is still the partition's leader, in the same epoch. */
   get isCurrent(): boolean {
-    const { replica } = this.#options;
-    return replica.isLeader && replica.leaderEpoch === this.#leaderEpoch && this.#shares.status !== 'fenced';
+    return this.#isLeader && this.#shares.status !== 'fenced';
+  }
+
+  get #isLeader(): boolean {
+    const { replica, isHosted } = this.#options;
+    return isHosted() && replica.isLeader && replica.leaderEpoch === this.#leaderEpoch;
   }
 
   /**
@@ -82,9 +104,20 @@ export class SharePartitionHost {
     return this.#failure ?? (this.isCurrent ? null : ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
 
-  /** Resolves when all writes so far have completed. */
-  get writes(): Promise<void> {
-    return this.#writes;
+  /** Resolves when no write and no dead letter is pending. Each of them can cause the other. */
+  async whenIdle(): Promise<void> {
+    for (let writes: Promise<void> | undefined; writes !== this.#writes || this.#deadLetters.whenIdle !== undefined; ) {
+      writes = this.#writes;
+      await writes;
+      await this.#deadLetters.whenIdle;
+    }
+  }
+
+  /** Leaves the remaining dead letters to the next host. Resolves when this host writes no more. */
+  async handOver(): Promise<void> {
+    await withDeadline(this.#options.clock, HAND_OVER_MS, this.whenIdle(), () => {});
+    this.#deadLetters.stop();
+    await this.#writes;
   }
 
   get canAcquire(): boolean {
@@ -137,11 +170,13 @@ export class SharePartitionHost {
   #execute(effect: SharePartitionEffect): void {
     if (effect.type === 'wake') this.wake();
     else if (effect.type === 'read') void this.#read();
+    else if (effect.type === 'deadLetter') this.#deadLetters.add(effect);
     else this.#writes = this.#writes.then(() => this.#write(effect));
   }
 
   async #read(): Promise<void> {
     const { persister, key, previousWrites, onFailed } = this.#options;
+    this.#warnOfUnusedQueue();
     await previousWrites;
     const result = await persister.read(key, this.#leaderEpoch);
     if ('startOffset' in result && result.startOffset === -1) await this.#searchRemote();
@@ -151,6 +186,15 @@ export class SharePartitionHost {
       return problem;
     });
     if (this.#failure !== null) onFailed(this);
+  }
+
+  #warnOfUnusedQueue(): void {
+    const { deadLetterTopic, hasDeadLetterQueue } = this.settings;
+    if (deadLetterTopic === '' || hasDeadLetterQueue) return;
+    this.#options.deadLetterQueues.logger.warn(
+      { groupId: this.key.groupId, topic: deadLetterTopic },
+      'the dead letter queue is not used, because it needs share.version 2; raise that with kafka-features.sh',
+    );
   }
 
   async #write(effect: WriteStateEffect): Promise<void> {

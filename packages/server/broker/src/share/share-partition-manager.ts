@@ -9,6 +9,7 @@ import { type Clock, getOrInsert } from '@skarab/base';
 import type { AcknowledgementBatch, ShareProblem } from '@skarab/coordinator';
 import { ErrorCode } from '@skarab/protocol';
 import type { ReplicaSet } from '../replica/replica-set.ts';
+import type { DeadLetterQueues } from './dead-letters/dead-letter-queues.ts';
 import type { ShareGroupSettings } from './share-group-settings.ts';
 import { SharePartitionHost } from './share-partition-host.ts';
 import type { SharePersister } from './share-persister.ts';
@@ -18,6 +19,7 @@ interface SharePartitionManagerOptions {
   readonly replicas: ReplicaSet;
   readonly settings: (groupId: string) => ShareGroupSettings;
   readonly persister: SharePersister;
+  readonly deadLetterQueues: DeadLetterQueues;
   readonly clock: Clock;
 }
 
@@ -39,8 +41,8 @@ const UNKNOWN_PARTITION: ShareProblem = {
 export class SharePartitionManager {
   readonly #options: SharePartitionManagerOptions;
   readonly #groups = new Map<string, Map<string, SharePartitionHost>>();
-  /** Pending writes of removed share partitions, by group and partition. */
-  readonly #pendingWrites = new Map<string, Promise<void>>();
+  /** Removed share partitions with pending writes or dead letters, by group and partition. */
+  readonly #finishing = new Map<string, SharePartitionHost>();
 
   constructor(options: SharePartitionManagerOptions) {
     this.#options = options;
@@ -65,7 +67,7 @@ export class SharePartitionManager {
     const known = this.get(groupId, at);
     if (known !== undefined) return known;
 
-    const { replicas, settings, persister, clock } = this.#options;
+    const { replicas, settings, persister, deadLetterQueues, clock } = this.#options;
     const replica = at.topic === null ? undefined : replicas.get(at.topic, at.partition);
     if (replica === undefined || replica.topicId !== at.topicId) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
 
@@ -75,9 +77,11 @@ export class SharePartitionManager {
     const host = new SharePartitionHost({
       key: { groupId, topicId: at.topicId, partition: at.partition },
       replica,
+      isHosted: () => replicas.get(replica.topic, replica.index) === replica,
       settings: () => settings(groupId),
       persister,
-      previousWrites: this.#pendingWrites.get(keyOf(groupId, partitionKeyOf(at))) ?? Promise.resolve(),
+      deadLetterQueues,
+      previousWrites: this.#finishing.get(keyOf(groupId, partitionKeyOf(at)))?.handOver() ?? Promise.resolve(),
       onFailed: (failed) => this.#remove(failed),
       clock,
     });
@@ -142,13 +146,11 @@ export class SharePartitionManager {
     hosts.delete(at);
     if (hosts.size === 0) this.#groups.delete(groupId);
     host.fence();
-    this.#trackWrites(keyOf(groupId, at), host.writes);
-  }
 
-  #trackWrites(key: string, writes: Promise<void>): void {
-    this.#pendingWrites.set(key, writes);
-    void writes.then(() => {
-      if (this.#pendingWrites.get(key) === writes) this.#pendingWrites.delete(key);
+    const key = keyOf(groupId, at);
+    this.#finishing.set(key, host);
+    void host.whenIdle().then(() => {
+      if (this.#finishing.get(key) === host) this.#finishing.delete(key);
     });
   }
 }

@@ -51,6 +51,8 @@ interface Incarnation {
 }
 
 export class ClusterBroker {
+  /** The metrics of the broker's latest start. */
+  metrics = new MetricsRegistry();
   readonly #options: ClusterBrokerOptions;
   #incarnation: Incarnation | undefined;
   #isPaused = false;
@@ -98,6 +100,7 @@ export class ClusterBroker {
     const config = new DynamicBrokerConfig(BrokerConfig.fromProperties(this.#properties()));
     const levelledLogger = LevelledLogger.over(logger.child({ broker: this.id }));
     const dialer = network.createDialer(this.id);
+    this.metrics = new MetricsRegistry();
 
     const server = await BrokerServer.create({
       clusterId,
@@ -114,7 +117,7 @@ export class ClusterBroker {
       tls: new NodeTls({ config, dialer, clock, logger: levelledLogger }),
       kraftVersion,
       isQuorumPossible: async () => true,
-      metrics: new MetricsRegistry(),
+      metrics: this.metrics,
       clock,
       dataClock,
       random,

@@ -8,6 +8,7 @@ import { configsScript } from './configs.ts';
 import { consumerGroupsScript } from './consumer-groups.ts';
 import { controllersScript } from './controllers.ts';
 import { credentialsScript } from './credentials.ts';
+import { deadLettersScript } from './dead-letters.ts';
 import { extremesScript } from './extremes.ts';
 import { fetchScript } from './fetch.ts';
 import { groupsScript } from './groups.ts';
@@ -48,6 +49,7 @@ export const scripts: readonly Script[] = [
   shareGroupsScript,
   extremesScript,
   hostileScript,
+  deadLettersScript,
 ];
 
 /** Returns the configuration of the broker, both Skarab and JVM Kafka. */

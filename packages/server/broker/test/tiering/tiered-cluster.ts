@@ -152,11 +152,18 @@ export class TieredCluster {
   }
 
   /** Sends one batch. The caller must let time pass. */
-  async send(values: readonly string[], options: BatchOptions & { partition?: number; timestamp?: number } = {}) {
-    const { partition: index = 0, timestamp = this.simulation.clock.nowMs() } = options;
+  async send(
+    values: readonly string[],
+    options: BatchOptions & { partition?: number; timestamp?: number; keys?: readonly (string | null)[] } = {},
+  ) {
+    const { partition: index = 0, keys = [], timestamp = this.simulation.clock.nowMs() } = options;
     const records = buildBatch({
       ...options,
-      records: values.map((value) => ({ key: null, value: Buffer.from(value), timestamp })),
+      records: values.map((value, at) => ({
+        key: keys[at] ? Buffer.from(keys[at]) : null,
+        value: Buffer.from(value),
+        timestamp,
+      })),
     });
     const topicData = [{ name: TOPIC, topicId: this.#topicId(TOPIC), partitionData: [{ index, records }] }];
     const request = newProduceRequest({ acks: -1, timeoutMs: 10_000, topicData });

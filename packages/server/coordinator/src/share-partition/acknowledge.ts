@@ -5,7 +5,7 @@
  */
 import type { InFlightBatch } from './in-flight-batch.ts';
 import { type InFlightRecords, type StateChange, stateChange } from './in-flight-records.ts';
-import { type InFlightState, NO_MEMBER } from './in-flight-state.ts';
+import { failedState, type InFlightState, NO_MEMBER } from './in-flight-state.ts';
 import { AcknowledgeType, isTerminal, RecordState, stateAfter } from './record-state.ts';
 import { invalidRequest, invalidState, type ShareProblem } from './share-problem.ts';
 
@@ -131,7 +131,8 @@ function acknowledgeState(
   changes: StateChange[],
   nowMs: number,
 ): ShareProblem | null {
-  const { deliveryCountLimit, renewAcknowledgeEnable, recordLockDurationMs } = inFlightRecords.settings;
+  const { settings } = inFlightRecords;
+  const { renewAcknowledgeEnable, recordLockDurationMs } = settings;
   if (type === AcknowledgeType.RENEW) {
     if (!renewAcknowledgeEnable) return invalidState('Renewing acquisition locks is not enabled for the group.');
     state.dropLock();
@@ -139,9 +140,10 @@ function acknowledgeState(
     return null;
   }
 
-  if (!state.startLeaving(stateAfter[type]!, deliveryCountLimit))
+  const isRejected = type === AcknowledgeType.REJECT;
+  if (!state.startLeaving(isRejected ? failedState(settings) : stateAfter[type]!, settings))
     return invalidState('Unable to acknowledge records for the batch');
-  changes.push(stateChange(firstOffset, lastOffset, state));
+  changes.push(stateChange(firstOffset, lastOffset, state, isRejected));
   if (isTerminal(state.state)) inFlightRecords.deliveryCompleteCount += lastOffset - firstOffset + 1;
   return null;
 }

@@ -10,15 +10,13 @@
 import { AcquisitionLocks } from './acquisition-locks.ts';
 import type { InFlightBatch } from './in-flight-batch.ts';
 import { InFlightBatches } from './in-flight-batches.ts';
-import type { InFlightState } from './in-flight-state.ts';
+import type { DeliverySettings, InFlightState } from './in-flight-state.ts';
 import { isTerminal } from './record-state.ts';
 
 /** The current configuration of the group. */
-export interface SharePartitionSettings {
+export interface SharePartitionSettings extends DeliverySettings {
   /** `share.record.lock.duration.ms` */
   readonly recordLockDurationMs: number;
-  /** `share.delivery.count.limit` */
-  readonly deliveryCountLimit: number;
   /** `share.partition.max.record.locks` */
   readonly maxRecordLocks: number;
   /** `share.renew.acknowledge.enable` */
@@ -43,11 +41,18 @@ export interface StateChange {
   /** A snapshot of the values to persist, because `state` may change again before they are written. */
   readonly deliveryState: number;
   readonly deliveryCount: number;
+  /** Whether a member has rejected the records. */
+  readonly isRejected: boolean;
 }
 
 /** Captures the current state for persisting. */
-export function stateChange(firstOffset: number, lastOffset: number, state: InFlightState): StateChange {
-  return { firstOffset, lastOffset, state, deliveryState: state.state, deliveryCount: state.deliveryCount };
+export function stateChange(
+  firstOffset: number,
+  lastOffset: number,
+  state: InFlightState,
+  isRejected = false,
+): StateChange {
+  return { firstOffset, lastOffset, state, deliveryState: state.state, deliveryCount: state.deliveryCount, isRejected };
 }
 
 export class InFlightRecords {

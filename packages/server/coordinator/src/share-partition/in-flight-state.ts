@@ -12,10 +12,23 @@ import { canBecome, RecordState } from './record-state.ts';
 /** The member ID of records that are not acquired. */
 export const NO_MEMBER = '';
 
+/** The settings that decide when a record is no longer delivered, and what happens to it then. */
+export interface DeliverySettings {
+  /** `share.delivery.count.limit` */
+  readonly deliveryCountLimit: number;
+  /** Whether `errors.deadletterqueue.topic.name` is set, and `share.version` allows it. */
+  readonly hasDeadLetterQueue: boolean;
+}
+
+/** Returns the state of a record that was rejected or has used up its deliveries. */
+export function failedState({ hasDeadLetterQueue }: DeliverySettings): RecordState {
+  return hasDeadLetterQueue ? RecordState.ARCHIVING : RecordState.ARCHIVED;
+}
+
 interface PreviousState {
   readonly state: RecordState;
   readonly memberId: string;
-  readonly maxDeliveryCount: number;
+  readonly settings: DeliverySettings;
 }
 
 export class InFlightState {
@@ -26,7 +39,7 @@ export class InFlightState {
   /** The acquisition lock; null if the record is not acquired. */
   lock: AcquisitionLock | null;
   #before: PreviousState | null = null;
-  #isGoneFromLog = false;
+  #isArchivedForGood = false;
 
   constructor(
     locks: AcquisitionLocks,
@@ -60,26 +73,29 @@ export class InFlightState {
   }
 
   /**
-   * Moves the record to `state`, and removes its owner. A record that has reached `maxDeliveryCount` is archived
+   * Moves the record to `state`, and removes its owner. A record that has reached the delivery count limit fails
    * instead of becoming available.
    */
-  tryLeave(state: RecordState, maxDeliveryCount: number): boolean {
+  tryLeave(state: RecordState, settings: DeliverySettings): boolean {
     if (this.isChanging) return false;
-    const isSpent = state === RecordState.AVAILABLE && this.deliveryCount >= maxDeliveryCount;
-    const next = isSpent ? RecordState.ARCHIVED : state;
+    const next = state === RecordState.AVAILABLE ? this.#releasedState(settings) : state;
     if (!canBecome(this.state, next)) return false;
     this.state = next;
     this.memberId = NO_MEMBER;
     return true;
   }
 
+  #releasedState(settings: DeliverySettings): RecordState {
+    return this.deliveryCount >= settings.deliveryCountLimit ? failedState(settings) : RecordState.AVAILABLE;
+  }
+
   /**
    * Like `tryLeave`, but the change stays pending until `endChange` is called. The acquisition lock stays active until
    * then.
    */
-  startLeaving(state: RecordState, maxDeliveryCount: number): boolean {
-    const before = { state: this.state, memberId: this.memberId, maxDeliveryCount };
-    if (!this.tryLeave(state, maxDeliveryCount)) return false;
+  startLeaving(state: RecordState, settings: DeliverySettings): boolean {
+    const before = { state: this.state, memberId: this.memberId, settings };
+    if (!this.tryLeave(state, settings)) return false;
     this.#before = before;
     return true;
   }
@@ -91,13 +107,14 @@ export class InFlightState {
   endChange(isPersisted: boolean): void {
     const before = this.#before;
     this.#before = null;
-    if (isPersisted || this.#isGoneFromLog) {
+    if (isPersisted || this.#isArchivedForGood) {
       this.dropLock();
       return;
     }
     assert(before !== null, 'no state change is pending');
     if (this.lock?.hasExpired === true) {
-      this.state = this.deliveryCount >= before.maxDeliveryCount ? RecordState.ARCHIVED : RecordState.AVAILABLE;
+      // After the last delivery, JVM Kafka archives the record here without its dead letter.
+      this.state = this.#releasedState(before.settings);
       this.memberId = NO_MEMBER;
       this.dropLock();
     } else {
@@ -106,9 +123,9 @@ export class InFlightState {
     }
   }
 
-  /** Archives the record because it is gone from the log. */
+  /** Archives the record for good: it is gone from the log, or its dead letter was handled. */
   archive(): void {
-    this.#isGoneFromLog = true;
+    this.#isArchivedForGood = true;
     this.state = RecordState.ARCHIVED;
     this.memberId = NO_MEMBER;
     this.dropLock();

@@ -17,8 +17,7 @@ export function planRelease(inFlightRecords: InFlightRecords, memberId: string):
     for (const { firstOffset, lastOffset, state } of batch.states()) {
       if (state.memberId !== memberId && state.memberId !== NO_MEMBER) continue;
       if (state.state !== RecordState.ACQUIRED) continue;
-      if (!state.startLeaving(stateAt(inFlightRecords, lastOffset), inFlightRecords.settings.deliveryCountLimit))
-        continue;
+      if (!state.startLeaving(stateAt(inFlightRecords, lastOffset), inFlightRecords.settings)) continue;
       changes.push(stateChange(firstOffset, lastOffset, state));
       countDone(inFlightRecords, firstOffset, lastOffset, state.state);
     }
@@ -34,10 +33,10 @@ export function releaseExpired(inFlightRecords: InFlightRecords, lock: Acquisiti
     for (const { firstOffset, lastOffset, state } of batch.states()) {
       const isOutside = firstOffset < lock.firstOffset || firstOffset > lock.lastOffset;
       if ((batch.whole === null && isOutside) || state.state !== RecordState.ACQUIRED) continue;
-      if (!state.tryLeave(stateAt(inFlightRecords, lastOffset), inFlightRecords.settings.deliveryCountLimit)) continue;
+      if (!state.tryLeave(stateAt(inFlightRecords, lastOffset), inFlightRecords.settings)) continue;
       changes.push(stateChange(firstOffset, lastOffset, state));
       state.dropLock();
-      if (!isTerminal(state.state)) inFlightRecords.mayHaveAvailable = true;
+      if (state.isAcquirable) inFlightRecords.mayHaveAvailable = true;
       countDone(inFlightRecords, firstOffset, lastOffset, state.state);
     }
   }

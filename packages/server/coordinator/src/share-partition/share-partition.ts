@@ -8,7 +8,10 @@
  * A state change is visible immediately, but the record is not delivered again until the change is persisted. If
  * persisting fails, the change is reverted. The broker creates an instance per leader epoch; a new leader starts from
  * the persisted state. This class does no I/O itself. It returns effects for its host to execute.
- * Source: kafka.server.share.SharePartition (KIP-932).
+ *
+ * With a dead letter queue, a failed record is persisted as ARCHIVING, then handed to the host, and only then archived.
+ * So if the leader fails at any point, the next one finds the record and hands it over again.
+ * Source: kafka.server.share.SharePartition (KIP-932, KIP-1191).
  */
 import { assert } from '@skarab/base';
 import type { StateBatch } from '../share/state/state-batch.ts';
@@ -17,7 +20,8 @@ import { acquire } from './acquire.ts';
 import { type Acquired, type Acquisition, nothingAcquired } from './acquisition.ts';
 import { moveToLogStart } from './archive.ts';
 import type { FetchedRecords } from './fetched-records.ts';
-import { InFlightRecords, type SharePartitionSettings, type StateChange } from './in-flight-records.ts';
+import { InFlightRecords, type SharePartitionSettings, type StateChange, stateChange } from './in-flight-records.ts';
+import type { InFlightState } from './in-flight-state.ts';
 import { type PersistedState, restoreInFlightRecords } from './persisted-state.ts';
 import { persisterProblem } from './persister-problem.ts';
 import { isTerminal, RecordState } from './record-state.ts';
@@ -54,7 +58,17 @@ export interface WakeEffect {
   readonly type: 'wake';
 }
 
-export type SharePartitionEffect = ReadStateEffect | WriteStateEffect | WakeEffect;
+/** Tells the host to append a range of offsets to the dead letter queue, and then to call `onDeadLettered`. */
+export interface DeadLetterEffect {
+  readonly type: 'deadLetter';
+  readonly firstOffset: number;
+  readonly lastOffset: number;
+  readonly deliveryCount: number;
+  /** True if a member has rejected the records, and false if they have used up their deliveries. */
+  readonly isRejected: boolean;
+}
+
+export type SharePartitionEffect = ReadStateEffect | WriteStateEffect | WakeEffect | DeadLetterEffect;
 
 export type SharePartitionStatus = 'empty' | 'initializing' | 'active' | 'failed' | 'fenced';
 
@@ -64,8 +78,8 @@ export type ChangeCompletion = (problem: ShareProblem | null) => void;
 interface PendingWrite {
   readonly changes: readonly StateChange[];
   /**
-   * Called when the write has finished. Null if expired locks caused the write, because such changes are never
-   * reverted.
+   * Called when the write has finished. Null if expired locks or dead letters caused the write, because such changes
+   * are never reverted.
    */
   readonly complete: ChangeCompletion | null;
 }
@@ -83,6 +97,7 @@ export class SharePartition {
   readonly #inFlightRecords: InFlightRecords;
   readonly #options: SharePartitionOptions;
   readonly #writes = new Map<number, PendingWrite>();
+  readonly #archiving = new Map<DeadLetterEffect, InFlightState>();
   #effects: SharePartitionEffect[] = [];
   #lastWriteId = 0;
   #status: SharePartitionStatus = 'empty';
@@ -152,7 +167,40 @@ export class SharePartition {
     const problem = 'error' in result ? persisterProblem(result) : this.#fill(result);
     this.#status = problem === null ? 'active' : 'failed';
     this.#effects.push({ type: 'wake' });
+    if (problem === null) this.#resumeArchiving();
     return problem;
+  }
+
+  /** The cause of a failure is not persisted, so it is inferred from the delivery count. */
+  #resumeArchiving(): void {
+    const { batches, settings } = this.#inFlightRecords;
+    for (const batch of batches)
+      for (const { firstOffset, lastOffset, state } of batch.states())
+        this.#deadLetter(
+          stateChange(firstOffset, lastOffset, state, state.deliveryCount < settings.deliveryCountLimit),
+        );
+  }
+
+  /** Hands the records to the host if they are in state ARCHIVING. */
+  #deadLetter({ firstOffset, lastOffset, state, deliveryCount, isRejected }: StateChange): void {
+    if (state.state !== RecordState.ARCHIVING) return;
+    const effect = { type: 'deadLetter', firstOffset, lastOffset, deliveryCount, isRejected } as const;
+    this.#archiving.set(effect, state);
+    this.#effects.push(effect);
+  }
+
+  /** Archives the records of 'deadLetter' effects that the host has finished. */
+  onDeadLettered(effects: readonly DeadLetterEffect[]): void {
+    const changes = effects.map((effect) => {
+      const { firstOffset, lastOffset } = effect;
+      const state = this.#archiving.get(effect);
+      assert(state !== undefined, 'records are already archived');
+      this.#archiving.delete(effect);
+      state.archive();
+      this.#inFlightRecords.deliveryCompleteCount += this.#inFlightRecords.countFromStart(firstOffset, lastOffset);
+      return stateChange(firstOffset, lastOffset, state);
+    });
+    if (changes.length > 0) this.#write(changes, null);
   }
 
   #fill(state: PersistedState): ShareProblem | null {
@@ -259,15 +307,19 @@ export class SharePartition {
     const { changes, complete } = write;
     const problem = failure === null ? null : persisterProblem(failure);
     if (complete === null) {
-      // Records released by an expired lock stay released, whether or not the change was persisted.
-      this.#inFlightRecords.moveStart();
+      // These changes stay, whether or not they were persisted.
+      if (this.#inFlightRecords.moveStart()) this.#effects.push({ type: 'wake' });
+      // A released record may have been acquired and rejected since. That change has its own write.
+      for (const change of changes) if (change.deliveryState === RecordState.ARCHIVING) this.#deadLetter(change);
       return;
     }
 
     let hasAvailable = false;
     if (problem === null) {
-      for (const { state } of changes) {
+      for (const change of changes) {
+        const { state } = change;
         state.endChange(true);
+        this.#deadLetter(change);
         hasAvailable ||= state.state === RecordState.AVAILABLE;
       }
       if (hasAvailable) this.#inFlightRecords.mayHaveAvailable = true;
@@ -279,8 +331,10 @@ export class SharePartition {
   }
 
   #revert(changes: readonly StateChange[]): void {
-    for (const { state, firstOffset, lastOffset, deliveryState } of changes) {
+    for (const change of changes) {
+      const { state, firstOffset, lastOffset, deliveryState } = change;
       state.endChange(false);
+      this.#deadLetter(change);
       if (state.state === RecordState.AVAILABLE) this.#inFlightRecords.mayHaveAvailable = true;
       if (isTerminal(deliveryState as RecordState) && !isTerminal(state.state))
         this.#inFlightRecords.deliveryCompleteCount -= this.#inFlightRecords.countFromStart(firstOffset, lastOffset);

@@ -18,8 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-import kafka.server.ReplicaManager;
-
 import org.apache.kafka.clients.consumer.internals.ShareAcquireMode;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -29,8 +27,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
-import org.apache.kafka.server.purgatory.DelayedOperationPurgatory;
+import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfigProvider;
 import org.apache.kafka.server.share.acknowledge.ShareAcknowledgementBatch;
+import org.apache.kafka.server.share.dlq.ShareGroupDLQManager;
+import org.apache.kafka.server.share.dlq.ShareGroupDLQRecordParameter;
 import org.apache.kafka.server.share.fetch.InFlightBatch;
 import org.apache.kafka.server.share.fetch.InFlightState;
 import org.apache.kafka.server.share.fetch.ShareAcquiredRecords;
@@ -56,6 +56,8 @@ public class SharePartitionOracle {
     private long sequence;
     private int writeId;
     private final Map<Integer, CompletableFuture<WriteShareGroupStateResult>> writes = new LinkedHashMap<>();
+    private final Map<Long, CompletableFuture<Void>> letters = new LinkedHashMap<>();
+    private boolean hasDeadLetterQueue;
     private ReadShareGroupStateResult state;
     private SharePartition partition;
 
@@ -146,6 +148,20 @@ public class SharePartitionOracle {
         public void stop() { }
     };
 
+    private final ShareGroupDLQManager deadLetterQueue = new ShareGroupDLQManager() {
+        @Override
+        public CompletableFuture<Void> enqueue(ShareGroupDLQRecordParameter letter) {
+            OUT.println("letter " + letter.firstOffset() + "-" + letter.lastOffset() + "/" + letter.deliveryCount().get()
+                + " " + (letter.cause().get() == CLIENT_REJECT));
+            CompletableFuture<Void> future = new CompletableFuture<>();
+            letters.put(letter.firstOffset(), future);
+            return future;
+        }
+
+        @Override
+        public void stop() { }
+    };
+
     private static sun.misc.Unsafe unsafe() {
         try {
             Field field = sun.misc.Unsafe.class.getDeclaredField("theUnsafe");
@@ -167,11 +183,15 @@ public class SharePartitionOracle {
     }
 
     private void create(String[] words) throws ReflectiveOperationException {
-        ReplicaManager replicas = hollow(ReplicaManager.class, "delayedShareFetchPurgatory",
-            new DelayedOperationPurgatory<>("ShareFetch", timer, 0, 1000, false, false));
-        GroupConfigManager configs = hollow(GroupConfigManager.class, "configMap", new ConcurrentHashMap<>());
+        GroupConfigManager manager = hollow(GroupConfigManager.class, "configMap", new ConcurrentHashMap<>());
+        ShareGroupConfigProvider configs = new ShareGroupConfigProvider(manager) {
+            @Override
+            public Optional<String> errorsDLQTopicName(String groupId) {
+                return Optional.of("dlq.topic");
+            }
+        };
         partition = new SharePartition("group", PARTITION, 0, Integer.parseInt(words[1]), Integer.parseInt(words[2]),
-            Integer.parseInt(words[3]), timer, time, persister, replicas, configs, null);
+            Integer.parseInt(words[3]), timer, time, persister, null, key -> { }, configs, null, () -> hasDeadLetterQueue, deadLetterQueue);
         List<PersisterStateBatch> batches = new ArrayList<>();
         for (int i = 6; i < words.length; i++) {
             String[] parts = words[i].split("[-/]");
@@ -220,6 +240,8 @@ public class SharePartitionOracle {
         WriteShareGroupStateResult result = new WriteShareGroupStateResult.Builder().setTopicsData(List.of(new TopicData<>(TOPIC_ID, List.of(
             PartitionFactory.newPartitionErrorData(0, code, code == 0 ? null : "no"))))).build();
         writes.remove(id).complete(result);
+        // The future hides an exception of this call, after which the JVM forgets the dead letters of the write.
+        partition.canMoveStartOffset();
     }
 
     private void advance(long toMs) {
@@ -249,7 +271,7 @@ public class SharePartitionOracle {
     /**
      * Commands: new MAX_LOCKS MAX_DELIVERIES LOCK_MS START STATE_EPOCH FIRST-LAST/STATE/COUNT...; acquire MEMBER MODE
      * BATCH_SIZE MAX FROM HEX PRODUCER@FIRST...; ack MEMBER TOKEN FIRST-LAST:TYPE,TYPE...; release MEMBER TOKEN; start
-     * OFFSET; time NOW_MS; written ID CODE.
+     * OFFSET; time NOW_MS; written ID CODE; dlq IS_ENABLED; lettered FIRST.
      */
     public static void main(String[] arguments) throws Exception {
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
@@ -266,6 +288,8 @@ public class SharePartitionOracle {
                     case "release" -> oracle.partition.releaseAcquiredRecords(words[1]).whenComplete((nothing, error) -> report(words[2], error));
                     case "start" -> oracle.partition.updateCacheAndOffsets(Long.parseLong(words[1]));
                     case "time" -> oracle.advance(Long.parseLong(words[1]));
+                    case "dlq" -> oracle.hasDeadLetterQueue = Boolean.parseBoolean(words[1]);
+                    case "lettered" -> oracle.letters.remove(Long.parseLong(words[1])).complete(null);
                     case "written" -> oracle.complete(Integer.parseInt(words[1]), Short.parseShort(words[2]));
                     default -> throw new IllegalArgumentException(line);
                 }

@@ -71,6 +71,7 @@ const table: readonly (readonly [string, string])[] = [
   ['early.start.listeners', 'the listeners of controllers start first, those of brokers once the ACLs are loaded'],
   ['group.coordinator.cached.buffer.max.bytes', 'the coordinator does not cache write buffers'],
   ['group.share.assignors', 'share groups have only the assignor simple'],
+  ['group.share.dlq.manager.class.name', 'brokers always append to dead letter queues themselves'],
   ['group.share.persister.class.name', 'share groups always use the share coordinator'],
   ['internal.metadata.max.batch.size.in.bytes', 'batches of the metadata log are limited by their number of records'],
   ['remote.log.manager.task.retry.jitter', 'Kafka does not read it either'],

@@ -28,6 +28,9 @@ export interface GroupConfig {
   readonly shareIsolationLevel: 'read_committed' | 'read_uncommitted';
   readonly shareRenewAcknowledgeEnable: boolean;
   readonly shareAssignmentIntervalMs: number;
+  /** The dead letter queue of a share group; empty if it has none. */
+  readonly deadLetterTopic: string;
+  readonly isDeadLetterCopied: boolean;
   readonly streamsSessionTimeoutMs: number;
   readonly streamsHeartbeatIntervalMs: number;
   readonly streamsNumStandbyReplicas: number;
@@ -66,6 +69,8 @@ export function resolveGroupConfig(overrides: ReadonlyMap<string, string>, broke
     shareIsolationLevel: values.get('share.isolation.level') as GroupConfig['shareIsolationLevel'],
     shareRenewAcknowledgeEnable: values.get('share.renew.acknowledge.enable'),
     shareAssignmentIntervalMs: bounded('share.assignment.interval.ms'),
+    deadLetterTopic: values.get('errors.deadletterqueue.topic.name'),
+    isDeadLetterCopied: values.get('errors.deadletterqueue.copy.record.enable'),
     streamsSessionTimeoutMs: bounded('streams.session.timeout.ms'),
     streamsHeartbeatIntervalMs: bounded('streams.heartbeat.interval.ms'),
     streamsNumStandbyReplicas: bounded('streams.num.standby.replicas'),

@@ -26,6 +26,8 @@ const defaults = {
   shareIsolationLevel: 'read_uncommitted',
   shareRenewAcknowledgeEnable: true,
   shareAssignmentIntervalMs: 1000,
+  deadLetterTopic: '',
+  isDeadLetterCopied: false,
   streamsSessionTimeoutMs: 45_000,
   streamsHeartbeatIntervalMs: 5000,
   streamsNumStandbyReplicas: 0,

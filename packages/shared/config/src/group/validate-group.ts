@@ -35,6 +35,7 @@ export function validateGroupConfigs(
     for (const bounds of groupBounds) if (configs.has(bounds.name)) checkBounds(bounds, values, broker);
     if (configs.has('streams.assignor.name')) checkAssignor(values, broker);
     checkSessions(values);
+    checkDeadLetterTopic(values);
   });
 }
 
@@ -69,4 +70,9 @@ function checkSessions(values: ConfigValues<GroupConfigValues>): void {
       throw ruleError(session, `${session} must be greater than ${heartbeat}`);
     }
   }
+}
+
+function checkDeadLetterTopic(values: ConfigValues<GroupConfigValues>): void {
+  const name = 'errors.deadletterqueue.topic.name';
+  if (values.get(name).startsWith('__')) throw ruleError(name, `${name}: DLQ topic name must not start with '__'`);
 }

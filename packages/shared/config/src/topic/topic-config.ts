@@ -13,6 +13,8 @@ import { buildLogConfig, type LogConfig } from './log-config.ts';
 import { topicDefaults } from './topic-defaults.ts';
 
 export interface TopicConfig extends LogConfig {
+  /** Whether share groups may append their failed records to the topic. */
+  readonly isDeadLetterQueue: boolean;
   readonly minInsyncReplicas: number;
   /** The replicas whose replication is throttled on the leader side, and those throttled on the follower side. */
   readonly leaderThrottledReplicas: ThrottledReplicas;
@@ -31,6 +33,7 @@ export function resolveTopicConfig(overrides: ReadonlyMap<string, string>, broke
   const values = topicValues(overrides, broker);
   return {
     ...buildLogConfig(values),
+    isDeadLetterQueue: values.get('errors.deadletterqueue.group.enable'),
     minInsyncReplicas: values.get('min.insync.replicas'),
     leaderThrottledReplicas: parseThrottledReplicas(values.get('leader.replication.throttled.replicas')) ?? [],
     followerThrottledReplicas: parseThrottledReplicas(values.get('follower.replication.throttled.replicas')) ?? [],

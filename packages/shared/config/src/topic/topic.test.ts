@@ -34,6 +34,7 @@ test("a topic without overrides has Kafka's defaults", () => {
     retentionMs: 604_800_000,
     maxMessageBytes: 1_048_588,
     maxRecordBytes: 2_147_483_639,
+    isDeadLetterQueue: false,
     indexIntervalBytes: 4096,
     deleteRetentionMs: 86_400_000,
     minCompactionLagMs: 0,
