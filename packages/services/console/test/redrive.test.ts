@@ -4,8 +4,10 @@ import type { Admin, Kafka, Producer } from '@skarab/client';
 import type { Service } from '@skarab/service';
 import { startBroker, type TestBroker } from '@skarab/testing';
 import { eventually, until } from '../../../../tests/harness/eventually.ts';
+import type { GroupDetails } from '../src/api/groups.ts';
 import type { ShownRecord } from '../src/api/records.ts';
 import type { RedriveProgress, RedriveRequest } from '../src/api/redrive.ts';
+import { shareFailureOf } from '../src/core/dead-letter.ts';
 import { ledgerNameOf } from '../src/redrive/ledger.ts';
 import { startConsole, Visitor } from './visitor.ts';
 
@@ -18,7 +20,8 @@ let server: Service;
 let visitor: Visitor;
 
 before(async () => {
-  broker = await startBroker();
+  const heartbeats = { 'group.share.heartbeat.interval.ms': 100, 'group.share.min.heartbeat.interval.ms': 100 };
+  broker = await startBroker({ config: { ...heartbeats, 'errors.deadletterqueue.topic.name.prefix': '' } });
   kafka = await broker.client();
   [admin, producer] = [kafka.admin(), kafka.producer()];
   server = await startConsole(broker.bootstrapServers, PROPERTIES);
@@ -161,6 +164,44 @@ test('letters without a usable target, or without their value, are listed and ho
   const { sent, rejected } = await run('odd', { targets });
   assert.deepEqual([rejectedCount, rejected.length, sent, await valuesOf('odd')], [6, 6, 1, ['sound']]);
   assert.ok(!(await admin.listTopics()).some(({ name }) => name === 'missing'));
+});
+
+test('a share group links to its DLQ, whose letters are sent back only if they have a copy', async () => {
+  await admin.createTopics([
+    { name: 'jobs', partitions: 1 },
+    { name: 'jobs-dlq', partitions: 1, configs: { 'errors.deadletterqueue.group.enable': true } },
+  ]);
+  const set = { 'share.auto.offset.reset': 'earliest', 'errors.deadletterqueue.topic.name': 'jobs-dlq' };
+  await admin.alterConfigs({ type: 'GROUP', name: 'workers', set });
+  await using consumer = kafka.shareConsumer({ groupId: 'workers', topics: 'jobs' });
+  for (const [index, value] of ['bare', 'copied'].entries()) {
+    const copy = { 'errors.deadletterqueue.copy.record.enable': value === 'copied' };
+    await admin.alterConfigs({ type: 'GROUP', name: 'workers', set: copy });
+    await producer.send({ topic: 'jobs', value });
+    await consumer.settle((await consumer.acquire())[0]!, 'reject');
+    await until(async () => (await recordsOf('jobs-dlq', true)).length > index);
+  }
+  await visitor.until<GroupDetails>('groups/workers', ({ deadLetterTopic }) =>
+    assert.equal(deadLetterTopic, 'jobs-dlq'),
+  );
+
+  const { headers } = (await recordsOf('jobs-dlq', true))[1]!;
+  const message = 'Offset rejected by client.';
+  assert.deepEqual(
+    shareFailureOf((wanted) => headers.find(({ name }) => name === wanted)?.value.text),
+    { group: 'workers', topic: 'jobs', partition: '0', offset: '1', deliveryCount: '1', message },
+  );
+
+  const { targets, groups } = await preview('jobs');
+  assert.deepEqual(groups, [{ topic: 'jobs', reason: message, count: 1 }]);
+  const { sent, rejected } = await run('jobs', { targets });
+  assert.deepEqual([sent, rejected.map(({ offset }) => offset)], [1, [0]]);
+  assert.deepEqual(
+    (await recordsOf('jobs', true)).map((record) => `${record.value.text} ${record.headers.length}`),
+    ['bare 0', 'copied 0', 'copied 0'],
+  );
+  await consumer.close();
+  await admin.deleteGroups('workers');
 });
 
 test('a selection by record or by reason sends only that, and a later run only the rest', async () => {

@@ -43,7 +43,8 @@ export interface PreparedTopic extends Pick<InternalTopic, 'name' | 'from'> {
  * Creates the topic if it is missing.
  *
  * @throws AdminError
- * @throws StateError if an existing topic would lose the service's records or their order, or if a missing one may not be created.
+ * @throws StateError if an existing topic would lose the service's records or their order, or if a missing one may not
+ * be created.
  */
 export async function prepareTopic(
   admin: Admin,

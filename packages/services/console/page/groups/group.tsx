@@ -4,7 +4,7 @@ import { request, urlOf } from '../shared/api.ts';
 import { Chart } from '../shared/chart.tsx';
 import { count, counted, duration, plain, words } from '../shared/format.ts';
 import { Badge, Bar, Facts, Heading, State, Tabs } from '../shared/layout.tsx';
-import { useLinkFacts } from '../shared/links.tsx';
+import { linkFact, useLinkFacts } from '../shared/links.tsx';
 import { LocalList } from '../shared/list.tsx';
 import { useLoaded } from '../shared/loaded.ts';
 import { linkTo, navigate } from '../shared/route.ts';
@@ -156,6 +156,10 @@ export function Group({ name }: { readonly name: string }) {
                 Kind: words(group.kind),
                 Assignor: group.assignor,
                 Coordinator: group.coordinator === undefined ? undefined : `Broker ${group.coordinator}`,
+                'Dead letter queue': linkFact(
+                  'topics',
+                  typeof group.deadLetterTopic === 'string' ? [group.deadLetterTopic] : group.deadLetterTopic,
+                ),
                 ...links,
               }}
             />

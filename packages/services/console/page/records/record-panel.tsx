@@ -13,6 +13,7 @@ import { WhenLoaded } from '../shared/states.tsx';
 import { FormatTag, placeholderFor, searchedText } from './field-text.tsx';
 import { FieldView } from './field-view.tsx';
 import { sentText } from './produce.tsx';
+import { ShareFailure } from './share-failure.tsx';
 
 const closed = (): string => linkWith({ record: undefined });
 
@@ -62,11 +63,12 @@ export function RecordPanel({ topic, place }: { readonly topic: TopicDetails; re
   );
 }
 
-const Content = ({ record: { timestamp, key, value, headers } }: { readonly record: ShownRecord }) => (
+const Content = ({ record, record: { timestamp, key, value, headers } }: { readonly record: ShownRecord }) => (
   <>
     <small>
       {time(timestamp)} local time · timestamp {timestamp}
     </small>
+    <ShareFailure record={record} />
     <FieldView title="Key" field={key} />
     <FieldView title="Value" field={value} />
     <section aria-label="Headers">

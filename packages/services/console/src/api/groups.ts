@@ -67,6 +67,8 @@ export interface GroupDetails extends GroupRow {
   readonly coordinator: number | undefined;
   /** The history of `recordsPerSecond`. */
   readonly rateHistory: Series;
+  /** The DLQ of a share group. It is null if the group's configuration cannot be read. */
+  readonly deadLetterTopic?: string | null | undefined;
   readonly members: readonly GroupMember[];
   readonly offsets: readonly GroupOffset[];
   /** The assignor of a streams group, if its brokers report it. */

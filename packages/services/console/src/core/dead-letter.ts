@@ -1,11 +1,11 @@
-/** Reads the headers that frameworks add to a record when they send it to a dead letter queue (DLQ). */
+/** Reads the headers that brokers and frameworks add to a record when they send it to a dead letter queue (DLQ). */
 
 interface Convention {
   /** Matches the names of all its headers. */
   readonly names: RegExp;
   readonly topic: string;
   readonly partition: string;
-  readonly exception: string;
+  readonly exception?: string;
   readonly message: string;
   /** Whether the partition is a 32-bit integer instead of digits. */
   readonly isBinary?: boolean;
@@ -20,8 +20,19 @@ const spring = (names: RegExp, prefix: string): Convention => ({
   isBinary: true,
 });
 
-/** Kafka Connect, Kafka Streams, Spring Kafka's DeadLetterPublishingRecoverer, and Spring Kafka's retry topics. */
+const SHARE_PREFIX = '__dlq.errors.';
+
+/**
+ * Share groups (KIP-1191), Kafka Connect, Kafka Streams, Spring Kafka's DeadLetterPublishingRecoverer, and Spring
+ * Kafka's retry topics.
+ */
 const CONVENTIONS: readonly Convention[] = [
+  {
+    names: /^__dlq\.errors\./,
+    topic: `${SHARE_PREFIX}topic`,
+    partition: `${SHARE_PREFIX}partition`,
+    message: `${SHARE_PREFIX}message`,
+  },
   {
     names: /^__connect\.errors\./,
     topic: '__connect.errors.topic',
@@ -72,7 +83,7 @@ export function originOf(headers: readonly Header[]): Origin | undefined {
   const last = headers.findLast(({ key }) => namesOrigin(key));
   if (last?.value == null) return undefined;
   const convention = CONVENTIONS.find(({ topic }) => topic === last.key)!;
-  const find = (name: string) => headers.findLast(({ key }) => key === name);
+  const find = (name: string | undefined) => headers.findLast(({ key }) => key === name);
   return {
     topic: utf8.decode(last.value),
     partition: partitionIn(find(convention.partition)?.value, convention),
@@ -92,6 +103,36 @@ export const reasonOf = (cause: readonly string[]): string =>
 
 /** Whether the DLQ has only a part of the original record. A copy of it would be a tombstone. */
 export const isIncomplete = (headers: readonly Header[]): boolean => headers.some(({ key }) => key === OMITTED);
+
+interface Content {
+  readonly key: Uint8Array | null;
+  readonly value: Uint8Array | null;
+  readonly headers: readonly Header[];
+}
+
+/** Whether this is a share group's dead letter that only points to its original. */
+export const lacksCopy = ({ key, value, headers }: Content): boolean =>
+  key === null && value === null && headers.some((header) => header.key === `${SHARE_PREFIX}topic`);
+
+/** Where a share group has failed, and why. */
+export interface ShareFailure {
+  readonly group: string;
+  readonly topic: string;
+  readonly partition: string;
+  readonly offset: string;
+  readonly deliveryCount: string | undefined;
+  readonly message: string | undefined;
+}
+
+/** Reads the headers of a share group's dead letter. `textOf` returns the value of a header. */
+export function shareFailureOf(textOf: (name: string) => string | undefined): ShareFailure | undefined {
+  const names = ['group', 'topic', 'partition', 'offset', 'delivery.count', 'message'];
+  const [group, topic, partition = '', offset = '', deliveryCount, message] = names.map((name) =>
+    textOf(SHARE_PREFIX + name),
+  );
+  if (!group || !topic || !/^\d+$/.test(partition) || !/^\d+$/.test(offset)) return undefined;
+  return { group, topic, partition, offset, deliveryCount, message };
+}
 
 /** Returns a DLQ record's original headers, without those that describe the failure. */
 export const originalHeaders = (headers: readonly Header[]): Header[] =>

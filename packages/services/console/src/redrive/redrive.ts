@@ -12,7 +12,7 @@ import { KafkaError, reasonInvalidTopicName } from '@skarab/base';
 import type { ConsumerRecord, TopicDescription } from '@skarab/client';
 import { nameOf } from '@skarab/client/internal';
 import type { RedriveProgress, RedriveRequest } from '../api/redrive.ts';
-import { isIncomplete, originalHeaders, originOf, reasonOf } from '../core/dead-letter.ts';
+import { isIncomplete, lacksCopy, originalHeaders, originOf, reasonOf } from '../core/dead-letter.ts';
 import type { Masks } from '../core/masks.ts';
 import { parseCursor, type Range } from '../core/record-page.ts';
 import type { ClusterView } from '../host/cluster-view.ts';
@@ -153,6 +153,7 @@ export class Redrive {
     const origin = originOf(record.headers);
     const to = this.#request.to ?? origin?.topic;
     if (isIncomplete(record.headers)) return 'It was too large for the DLQ, which has only a part of it.';
+    if (lacksCopy(record)) return 'It has no copy of the key and value. Open its original, and send that again.';
     if (to === undefined || reasonInvalidTopicName(to) !== null) return 'Its headers name no topic. Choose one.';
     if (!this.#targets.has(to)) {
       if (this.#targets.size >= MAX_TARGETS) return `The records name more than ${MAX_TARGETS} topics. Choose one.`;

@@ -16,7 +16,7 @@ import { GROUP_ORDERS } from '../core/list-orders.ts';
 import { ifKnown, Unknown } from '../core/reading.ts';
 import { type ClusterView, onlinePartitions } from '../host/cluster-view.ts';
 import { ConsoleError } from '../host/console-error.ts';
-import { type Commit, kindOf, readCommits, readDescriptions } from '../host/groups.ts';
+import { type Commit, kindOf, readCommits, readDeadLetterTopic, readDescriptions } from '../host/groups.ts';
 import { type GroupFacts, readGroups, readLogs, topicsOf, trackGroups } from '../host/lag.ts';
 import { allGroups, survey } from '../host/survey.ts';
 import { readTopology } from '../host/topology.ts';
@@ -239,6 +239,7 @@ export function groupRoutes({ route }: Api): Route[] {
         ...row,
         coordinator: coordinator?.nodeId,
         rateHistory: history.consumptionOf(row.groupId),
+        deadLetterTopic: await readDeadLetterTopic(context.view, facts.listing),
         members: members.map(({ partitions: _, ...member }) => member),
         offsets,
         assignor: row.kind === 'streams' ? (ifKnown(facts.description)?.assignor ?? undefined) : undefined,
