@@ -57,6 +57,10 @@ export class HeldRecords {
     return this.#held.has(record);
   }
 
+  hasAnyOf(session: ShareSession): boolean {
+    return this.#held.values().some((held) => held.session === session);
+  }
+
   /**
    * Queues the acknowledgement for the next request. Does nothing if this consumer no longer holds the record's lock.
    */

@@ -296,7 +296,9 @@ export class ShareSupply {
         continue;
       }
       const due = this.#held.takeDue(session, nowMs);
-      const renewal = due.length > 0 || partitions === undefined ? session.flush(due) : undefined;
+      // A broker has a limited number of sessions, so one that is no longer needed is closed.
+      const isUnused = !shared.has(nodeId) && !this.#held.hasAnyOf(session);
+      const renewal = due.length > 0 || partitions === undefined ? session.flush(due, isUnused) : undefined;
       if (renewal !== undefined) void this.#loop.fetch(renewal);
       else if (partitions !== undefined) this.#fetch(session, partitions, limit!);
       if (session.lockTimeoutMs > 0) nextMs = Math.min(nextMs, nowMs + session.lockTimeoutMs / 4);

@@ -234,6 +234,7 @@ export class ShareSession {
           those.map((one) => [this.#nameOf(topicId, one.partitionIndex), one.errorCode] as const),
         );
         this.#onAcknowledged(sent, new Map(results));
+        if (isLast) this.#forget();
       },
       onFailure: (error, nowMs) => {
         if (error.code !== 'UNSUPPORTED_VERSION' || renewed.length === 0) this.#onFailure(error, nowMs);
@@ -308,11 +309,16 @@ export class ShareSession {
     if (error.code === 'AUTHENTICATION') this.#events.onRefused(error);
   }
 
-  #reset(nowMs: number): void {
+  /** Lets the next fetch open a new session. */
+  #forget(): void {
     this.#epoch = 0;
     this.#fetched = new Map();
     this.#known.clear();
     this.#pending.clear();
+  }
+
+  #reset(nowMs: number): void {
+    this.#forget();
     this.#retryAtMs = nowMs + this.#backoff.delayMs(this.#failures++);
     this.#events.onReset();
   }
