@@ -47,6 +47,9 @@ const calls: readonly string[] = [
   `${VERIFIED} --max-messages 3 --verbose`,
   `${VERIFIED} --max-messages 1 --group-protocol consumer --enable-autocommit --reset-policy latest`,
   `${VERIFIED_SHARE}  --max-messages 6 --verbose --offset-reset-strategy earliest`,
+  `${VERIFIED_SHARE} --ack-pattern reject`,
+  `${VERIFIED_SHARE} --ack-pattern renew --acknowledgement-mode sync`,
+  `${VERIFIED_SHARE}-2 --max-messages 6 --offset-reset-strategy earliest --acknowledgement-mode sync --ack-pattern accept,REJECT,reject`,
   'kafka-replica-verification --version',
   'kafka-replica-verification --fetch-size 5 --version',
   'kafka-streams-application-reset --dry-run',
@@ -72,10 +75,12 @@ function summary(text: string): string {
   const counts = new Map<string, number>();
   const lines = text.split('\n').filter((line) => {
     if (!line.startsWith('{"timestamp"')) return true;
-    const { name, count = 1, partitions } = JSON.parse(line);
+    const { name, count = 1, partitions, ackTypeCounts = {} } = JSON.parse(line);
     // A slow coordinator first gives a new member an empty assignment.
     if (name === 'partitions_assigned' && partitions.length === 0) return false;
     counts.set(name, (counts.get(name) ?? 0) + count);
+    for (const type of Object.keys(ackTypeCounts).sort())
+      counts.set(type, (counts.get(type) ?? 0) + ackTypeCounts[type]);
     return false;
   });
   // Kafka's consumer also prints this one when nothing has requested the end.
@@ -103,6 +108,8 @@ test('tools that write and read records print what the JVM’s print', (t) =>
         .replace(/^Avg latency: .*\n.*$/m, 'latencies')
         .replace(/^usage: [\s\S]*?(?=^(?:kafka-)?verifiable-[\w-]+: error)/m, '')
         .replace(/^kafka-(?=verifiable)/m, '')
+        // Kafka's tool wraps this name, and ours is taken for an ID.
+        .replace(/--acknowledgement-\s+mode/, 'ID')
         .replace(/^org\.apache\.kafka\.common\.errors\.TimeoutException\n/m, '')
         .replace(/^ERROR: (?:[\w.]+(?:Exception|Error): )/m, 'ERROR: ')
         .replace(/\[(app-[^\]]*)\]/g, (_, names) => `[${names.split(', ').sort()}]`)

@@ -1,10 +1,13 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { sendToGroup } from '@skarab/client/admin';
 import { connectAdminClient } from '@skarab/kafka-tools/admin-client';
 import { newShareGroupHeartbeatRequest, shareGroupHeartbeatApi } from '@skarab/protocol';
 import { type Cluster, compareTool } from './compare-tool.ts';
 
-const calls: readonly string[] = [
+const calls = (directory: string): readonly string[] => [
   '',
   '--help',
   '--list --describe --group live',
@@ -25,6 +28,19 @@ const calls: readonly string[] = [
   '--reset-offsets --dry-run --group idle --topic orders --to-latest',
   '--reset-offsets --execute --group idle --topic orders --to-earliest',
   '--reset-offsets --execute --group idle --all-topics --to-datetime 2020-01-01T00:00:00.000',
+  '--delete --group live --all-topics',
+  '--reset-offsets --execute --group idle --topic orders --all-topics --to-latest',
+  '--reset-offsets --execute --group idle --topic orders --to-current --to-offset 1',
+  `--reset-offsets --execute --group idle --topic orders --from-file ${directory}/one.csv`,
+  '--reset-offsets --execute --group idle --topic orders:0 --to-offset 1',
+  '--reset-offsets --dry-run --group idle --all-topics --to-current',
+  '--reset-offsets --dry-run --group fresh --topic orders --to-current',
+  '--reset-offsets --dry-run --group fresh --all-topics --to-earliest',
+  '--reset-offsets --dry-run --group idle --all-topics --to-offset 99 --export',
+  `--reset-offsets --execute --group idle --from-file ${directory}/one.csv`,
+  '--reset-offsets --dry-run --group idle --all-topics --to-current --export',
+  `--reset-offsets --dry-run --group idle --from-file ${directory}/groups.csv`,
+  `--reset-offsets --dry-run --group fresh --from-file ${directory}/groups.csv`,
   '--reset-offsets --execute --group live --topic orders --to-earliest',
   '--list --group live',
   '--list',
@@ -49,7 +65,7 @@ const calls: readonly string[] = [
 ];
 
 /** Joins a share group. The member stays until its session expires. */
-async function join({ bootstrapServers }: Cluster): Promise<void> {
+async function joinGroup({ bootstrapServers }: Cluster): Promise<void> {
   const connection = { brokers: bootstrapServers, controllers: undefined, configFile: undefined };
   const client = connectAdminClient({ ...connection, stderr: { write: () => {} } });
   let memberEpoch = 0;
@@ -68,22 +84,28 @@ async function join({ bootstrapServers }: Cluster): Promise<void> {
   client.close();
 }
 
-test('kafka-share-groups.sh prints what the JVM’s prints', (t) =>
-  compareTool(t, {
+test('kafka-share-groups.sh prints what the JVM’s prints', (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'share-groups-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, 'one.csv'), 'orders,0,0\norders,1,0\n');
+  writeFileSync(join(directory, 'groups.csv'), 'idle,orders,0,1\nother,orders,0,0\n');
+  return compareTool(t, {
     script: 'kafka-share-groups',
-    calls,
+    calls: calls(directory),
     options: { topics: [{ topic: 'orders', partitions: 2 }] },
     prepare: async (cluster) => {
       await cluster.produce('orders', [{ value: 'a', partition: 0 }]);
-      await join(cluster);
+      await joinGroup(cluster);
     },
     essence: (text) =>
       text
         .replace(/127\.0\.0\.1:\d+/g, 'ADDRESS')
         .replace(/(?<=failed due to )(?:(?:java|org)\.[\w.]+: )+/g, '')
+        .replace(/^New offset .*\n?/gm, '')
         .replace(/(?<=Valid states are: ).*/g, '…')
         .split('\n')
         .map((line) => line.trimEnd())
         .sort()
         .join('\n'),
-  }));
+  });
+});

@@ -11,8 +11,8 @@ import { apiException } from '../client/api-exception.ts';
 export interface GroupKind {
   /** The group type in messages: `Consumer`, `Share` or `Streams`. */
   readonly name: string;
-  /** Kafka's text for a group that is missing or of another type. */
-  readonly missing: (groupId: string) => string;
+  /** Kafka's error for a group that is missing or of another type. */
+  readonly missing: (groupId: string) => KafkaError;
   /**
    * The punctuation that Kafka's tool prints after the list of deleted groups, in the message for a partial failure.
    */
@@ -36,7 +36,7 @@ export async function deletePresentGroups(
   for (const groupId of groupIds) {
     const group = present.find((candidate) => candidate.groupId === groupId);
     try {
-      if (group === undefined) throw new StateError(missing(groupId));
+      if (group === undefined) throw missing(groupId);
       if (group.state !== 'Empty')
         throw new ApiError(ErrorCode.NON_EMPTY_GROUP, `${name} group '${groupId}' is not EMPTY.`);
       onlyResult(await deleteGroups(client, [groupId]));

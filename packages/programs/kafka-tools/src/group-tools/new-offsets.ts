@@ -4,7 +4,7 @@
  */
 
 import { StateError } from '@skarab/base';
-import type { CommittedOffset, OffsetSpec, TopicPartition } from '@skarab/client';
+import type { OffsetSpec, TopicPartition } from '@skarab/client';
 import { allResults, listOffsets } from '@skarab/client/admin';
 import { type Output, UsageError } from '@skarab/command-line';
 import type { AdminClient } from '../client/admin-client.ts';
@@ -28,7 +28,7 @@ export async function newOffsets(
   client: AdminClient,
   groupId: string,
   partitions: readonly TopicPartition[],
-  committed: ReadonlyMap<string, CommittedOffset>,
+  committed: ReadonlyMap<string, { readonly offset: number }>,
   context: ToolContext,
 ): Promise<NewOffset[]> {
   const { args } = context;
@@ -78,7 +78,7 @@ export async function newOffsets(
         groups.length === 1 ? groups[0] : undefined,
       );
       const own = offsets.filter(({ group }) => group === groupId);
-      if (own.length === 0) context.stdout.write(`\nError: No reset plan for group ${groupId} found\n`);
+      if (own.length === 0) context.stdout.write(`\nError: No reset plan for group ${groupId} found.\n`);
       return withinLog(
         client,
         own.map(({ topic, partition, offset }) => ({ topic, partition, offset })),

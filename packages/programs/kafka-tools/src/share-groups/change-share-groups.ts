@@ -17,14 +17,14 @@ import { columns, widthOf } from '../columns.ts';
 import { deletePresentGroups, type GroupKind } from '../group-tools/delete-groups.ts';
 import { GROUP_ERRORS } from '../group-tools/delete-offsets.ts';
 import { checkPartitions, namedPartitions, newOffsets, printNewOffsets } from '../group-tools/new-offsets.ts';
-import type { NewOffset } from '../group-tools/offsets-csv.ts';
+import { formatOffsets, type NewOffset } from '../group-tools/offsets-csv.ts';
 import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
 import { TerseFailure } from '../terse-failure.ts';
 import type { ShareGroupsContext } from './share-groups-options.ts';
 
 const KIND: GroupKind = {
   name: 'Share',
-  missing: (groupId) => `Group '${groupId}' is not a share group.`,
+  missing: (groupId) => new ApiError(ErrorCode.GROUP_ID_NOT_FOUND, `Group '${groupId}' is not a share group.`),
   end: '',
 };
 
@@ -72,17 +72,22 @@ export async function resetShareOffsets(context: ShareGroupsContext): Promise<vo
   const groupId = args.value('group')!;
   const client = await connectWithTimeout(context);
   await checkInactive(client, groupId);
-  const partitions = args.has('topic')
-    ? await namedPartitions(client, args.values('topic'))
-    : onlyResult(await listShareGroupOffsets(client, [{ groupId }])).offsets;
+  const needsCurrent = args.has('all-topics') || args.has('to-current');
+  const current = needsCurrent ? onlyResult(await listShareGroupOffsets(client, [{ groupId }])).offsets : [];
+  const partitions = args.has('topic') ? await namedPartitions(client, args.values('topic')) : current;
   await checkPartitions(client, partitions);
-  const offsets = await newOffsets(client, groupId, partitions, new Map(), context);
-  if (args.has('execute')) await alterOffsets(client, groupId, offsets);
-  printNewOffsets(
-    [groupId],
-    offsets.map((offset) => ({ group: groupId, ...offset })),
-    stdout,
+
+  const startOffsets = new Map(
+    current.flatMap(({ startOffset: offset, ...at }) =>
+      offset === null ? [] : [[partitionName(at), { offset }] as const],
+    ),
   );
+  const offsets = await newOffsets(client, groupId, partitions, startOffsets, context);
+  if (args.has('execute')) await alterOffsets(client, groupId, offsets);
+
+  const plan = offsets.map((offset) => ({ group: groupId, ...offset }));
+  if (args.has('export')) stdout.write(`${formatOffsets(plan, false)}\n`);
+  else printNewOffsets(plan.length === 0 ? [] : [groupId], plan, stdout);
 }
 
 /** @throws ApiError that names all partitions that were refused. */

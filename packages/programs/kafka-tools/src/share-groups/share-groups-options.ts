@@ -1,6 +1,6 @@
 /** The options of `kafka-share-groups.sh`. */
 
-import { GROUP_OPTIONS } from '../group-tools/group-options.ts';
+import { GROUP_OPTIONS, OFFSET_OPTIONS } from '../group-tools/group-options.ts';
 import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
 
 export const options = {
@@ -21,6 +21,10 @@ export const options = {
   'all-topics': { help: 'With --reset-offsets: all topics of the group.' },
   verbose: { availableIf: ['describe'], help: 'With --describe: show epochs too.' },
   ...GROUP_OPTIONS,
+  'to-current': { help: 'With --reset-offsets: to the start offset, or after the last record without one.' },
+  'to-offset': OFFSET_OPTIONS['to-offset'],
+  'from-file': OFFSET_OPTIONS['from-file'],
+  export: OFFSET_OPTIONS.export,
 } as const;
 
 export type OptionName = keyof typeof options;

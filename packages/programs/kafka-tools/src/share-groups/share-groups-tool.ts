@@ -6,10 +6,20 @@ import { apiException } from '../client/api-exception.ts';
 import { checkDescribe, checkExecution, checkScenarios, requireOneAction } from '../group-tools/group-options.ts';
 import type { KafkaTool } from '../kafka-tool.ts';
 import { TerseFailure } from '../terse-failure.ts';
+import type { ToolArguments } from '../tool-arguments.ts';
 import { type OptionName, options } from './share-groups-options.ts';
 
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'] as const;
-const SCENARIOS = ['to-datetime', 'to-earliest', 'to-latest'] as const;
+const SCENARIOS = ['to-offset', 'to-datetime', 'to-earliest', 'to-latest', 'to-current', 'from-file'] as const;
+const SCOPES = ['topic', 'all-topics', 'from-file'] as const;
+
+/** @throws UsageError unless exactly one of the options is present. */
+function requireOneOf(args: ToolArguments<OptionName>, names: readonly OptionName[]): void {
+  const choices = names.map((name) => `[${name}]`).sort();
+  if (!names.some((name) => args.has(name)))
+    throw new UsageError(`Option [reset-offsets] takes one of these options: ${choices.join(', ')}`);
+  checkScenarios(args, names);
+}
 
 export const shareGroupsTool: KafkaTool<OptionName> = {
   name: 'share-groups',
@@ -19,7 +29,7 @@ export const shareGroupsTool: KafkaTool<OptionName> = {
     'skarab share-groups --bootstrap-server localhost:9092 --describe --group workers',
     'skarab share-groups --bootstrap-server localhost:9092 --reset-offsets --group workers --all-topics --to-earliest --execute',
   ],
-  intro: 'This tool helps to list, describe, reset and delete share groups.',
+  intro: 'This tool helps to list, describe, delete and manage the offsets of share groups.',
   options,
   check(args) {
     const has = (...names: OptionName[]): boolean => names.some((name) => args.has(name));
@@ -27,10 +37,11 @@ export const shareGroupsTool: KafkaTool<OptionName> = {
     if (has('describe')) checkDescribe(args);
     if (has('delete')) {
       if (!has('group', 'all-groups'))
-        throw new UsageError('Option [delete] takes the options [group] or [all-groups]');
+        throw new UsageError('Option [delete] takes the options [group] or [all-groups].');
       if (has('group') && has('all-groups'))
         throw new UsageError('Option [delete] takes either [group] or [all-groups], not both.');
-      if (has('topic')) throw new UsageError('Option [delete] does not take the option: [topic]');
+      if (has('topic', 'all-topics'))
+        throw new UsageError('Option [delete] does not take the options [topic] or [all-topics].');
     }
 
     if (has('delete-offsets') && !(has('group') && has('topic')))
@@ -39,13 +50,8 @@ export const shareGroupsTool: KafkaTool<OptionName> = {
     if (has('reset-offsets')) {
       checkExecution(args);
       if (!has('group')) throw new UsageError('Option [reset-offsets] takes the option: [group]');
-      if (!has('topic', 'all-topics'))
-        throw new UsageError('Option [reset-offsets] takes one of these options: [all-topics], [topic]');
-      if (!has(...SCENARIOS))
-        throw new UsageError(
-          `Option [reset-offsets] takes one of these options: ${SCENARIOS.map((name) => `[${name}]`).join(', ')}`,
-        );
-      checkScenarios(args, SCENARIOS);
+      requireOneOf(args, SCOPES);
+      requireOneOf(args, SCENARIOS);
     }
 
     args.exclude('group', 'all-groups', 'list');

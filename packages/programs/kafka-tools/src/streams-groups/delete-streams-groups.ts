@@ -1,5 +1,5 @@
 /** `--delete` and `--delete-offsets` of `skarab streams-groups`. */
-import { KafkaError } from '@skarab/base';
+import { KafkaError, StateError } from '@skarab/base';
 import { listGroups } from '@skarab/client/admin';
 import { apiException } from '../client/api-exception.ts';
 import { deletePresentGroups, type GroupKind } from '../group-tools/delete-groups.ts';
@@ -11,7 +11,7 @@ import type { StreamsGroupsContext } from './streams-groups-options.ts';
 
 const KIND: GroupKind = {
   name: 'Streams',
-  missing: (groupId) => `Group '${groupId}' does not exist or is not a streams group.`,
+  missing: (groupId) => new StateError(`Group '${groupId}' does not exist or is not a streams group.`),
   end: '.',
 };
 

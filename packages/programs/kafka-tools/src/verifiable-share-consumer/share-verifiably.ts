@@ -9,6 +9,7 @@ import { errorText } from '@skarab/command-line';
 import { mergedProperties } from '../client-options.ts';
 import { StopRequest } from '../stop-request.ts';
 import { eventPrinter } from '../verifiable-tools/events.ts';
+import { parseAckPattern } from './ack-pattern.ts';
 import type { VerifiableShareConsumerContext } from './verifiable-share-consumer-options.ts';
 
 type TextRecord = ShareRecord<string, string>;
@@ -20,7 +21,20 @@ export async function shareVerifiably(context: VerifiableShareConsumerContext): 
   const groupId = args.value('group-id')!;
   const properties = mergedProperties(args.value('command-config'), []);
   const kafka = Kafka.fromProperties(properties.set('bootstrap.servers', args.value('bootstrap-server')!));
-  const stop = new StopRequest(endRequested);
+  const stop = new StopRequest(endRequested, () => print('shutdown_requested'));
+  const pattern = parseAckPattern(args.value('ack-pattern') ?? '', args.value('acknowledgement-mode') ?? 'auto');
+  /** The outcomes that the pattern has selected, by partition and offset, until a broker has responded. */
+  const decided = new Map<string, string>();
+
+  const takeCounts = (partition: number, offsets: readonly number[]): Record<string, number> => {
+    const counts: Record<string, number> = {};
+    for (const offset of offsets) {
+      const type = decided.get(`${partition} ${offset}`)?.toUpperCase();
+      if (type !== undefined) counts[type] = (counts[type] ?? 0) + 1;
+      decided.delete(`${partition} ${offset}`);
+    }
+    return counts;
+  };
 
   let acknowledged = 0;
 
@@ -32,11 +46,13 @@ export async function shareVerifiably(context: VerifiableShareConsumerContext): 
     signal: stop.signal,
     onAcknowledged: ({ topic, partition, offsets, error }) => {
       const count = offsets.length;
+      const counts = takeCounts(partition, offsets);
       print('offsets_acknowledged', {
         count,
         partitions: [{ topic, partition, count, offsets }],
         success: error === undefined,
         error,
+        ackTypeCounts: pattern.length > 0 && error === undefined ? counts : undefined,
       });
       if (error === undefined) acknowledged += count;
       if (limit >= 0 && acknowledged >= limit) stop.now();
@@ -74,6 +90,10 @@ export async function shareVerifiably(context: VerifiableShareConsumerContext): 
         // acknowledgements.
         if (received.length === 0) setImmediate(report);
         received.push(record);
+
+        const outcome = pattern[record.offset % pattern.length];
+        if (outcome !== undefined) decided.set(`${record.partition} ${record.offset}`, outcome);
+        if (outcome === 'release' || outcome === 'reject') record[outcome]();
       }
   } catch (error) {
     // Kafka's tool logs the error and exits with 0.

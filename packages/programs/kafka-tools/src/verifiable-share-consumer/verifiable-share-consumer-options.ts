@@ -10,6 +10,10 @@ export const options = {
     value: 'MODE',
     help: 'auto (the default), sync or async. The client acknowledges records in the background with all of them.',
   },
+  'ack-pattern': {
+    value: 'TYPES',
+    help: 'A cycle of accept, release, reject and renew, such as accept,reject. The offset of a record selects its type. The client renews locks itself, so renew selects the next type. Needs the mode sync or async.',
+  },
   'offset-reset-strategy': {
     value: 'STRATEGY',
     help: 'First set where the group starts without an offset: earliest or latest.',

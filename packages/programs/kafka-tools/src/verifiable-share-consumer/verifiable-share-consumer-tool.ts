@@ -4,6 +4,7 @@
  */
 import { UsageError } from '@skarab/command-line';
 import type { KafkaTool } from '../kafka-tool.ts';
+import { parseAckPattern } from './ack-pattern.ts';
 import { options } from './verifiable-share-consumer-options.ts';
 
 export const verifiableShareConsumerTool: KafkaTool<keyof typeof options> = {
@@ -21,6 +22,7 @@ export const verifiableShareConsumerTool: KafkaTool<keyof typeof options> = {
       throw new UsageError(
         `argument --acknowledgement-mode: invalid choice: '${mode}' (choose from {auto,sync,async})`,
       );
+    parseAckPattern(args.value('ack-pattern') ?? '', mode);
   },
   run: async (context) => (await import('./share-verifiably.ts')).shareVerifiably(context),
 };
