@@ -27,6 +27,7 @@ testOnBoth('the examples of the documentation work', async (broker, t) => {
 
   const printed = new Set<string>();
   t.mock.method(console, 'log', (line: string) => printed.add(line));
+  await run('share-dead-letters');
   const running = ['consume', 'share'].map(run);
   for (const line of ['2 × tea for customer-7', 'mail to a@b.example']) {
     // A new share group starts at the end of its topic.
