@@ -168,7 +168,7 @@ test('removes a superseded tombstone immediately', () => {
   assert.equal(filterOf({ map: { a: 11 } }).filter.filter(batchOf([['a', null]])), null);
 });
 
-test('keeps an empty batch if it is the last one of an active producer or of the cleaning', () => {
+test('keeps an empty batch if it is the last one of an active producer or before the high watermark', () => {
   const options: BatchOptions = { producerId: 7, producerEpoch: 2, baseSequence: 30, partitionLeaderEpoch: 4 };
   const batch = batchOf([['a', '1']], { ...options, compression: 'gzip' });
   const lastRecords = [{ producerId: 7, producerEpoch: 2, lastDataOffset: 10 }];
