@@ -75,7 +75,7 @@ class Fuzzer {
       [2, () => this.#deleteTopic()],
       [2, () => this.#createPartitions()],
       [1, () => this.#leave(this.#broker())],
-      [2, () => this.#register(this.#broker())],
+      [2, () => this.#registerAgain(this.#broker())],
       [1, () => this.#allocateProducerIds(this.#broker())],
     ];
 
@@ -87,6 +87,12 @@ class Fuzzer {
         return;
       }
     }
+  }
+
+  /** Unlike Kafka, Skarab lets a successor replace a broker that has sent no heartbeat to the active controller. */
+  async #registerAgain(id: number): Promise<void> {
+    if (this.#controllers.image.cluster.brokers.get(id)?.fenced === false) await this.#beat(id);
+    await this.#register(id);
   }
 
   async #register(id: number, isClean = false): Promise<void> {
