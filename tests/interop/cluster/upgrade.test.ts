@@ -33,7 +33,7 @@ const SETTLED = 200;
 const RANGE_ACL = '--add --deny-principal User:* --deny-host 127.0.0.0/8 --operation Write --topic closed';
 
 for (const [name, [before, after]] of Object.entries(CLUSTERS)) {
-  test(`a 4.3 cluster of ${name} is upgraded to 4.4 while a client writes`, async (t) => {
+  test(`a 4.3 cluster of ${name} is upgraded to 4.4 while a client writes`, { timeout: 1_800_000 }, async (t) => {
     const tools = await requireTools(t);
     const previousJvm = tools && (await requireKafkaJvm(t, 'previous'));
     const software = previousJvm && (await requireThirdParty(t, 'go'));
