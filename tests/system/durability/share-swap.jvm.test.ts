@@ -12,19 +12,28 @@ import {
   ApiKey,
   type DescribeShareGroupOffsetsResponse,
   ErrorCode,
+  type FetchResponse,
   type IncrementalAlterConfigsResponse,
+  type MetadataResponse,
   newDescribeShareGroupOffsetsRequest,
   newDescribeShareGroupOffsetsRequestGroup,
   newDescribeShareGroupOffsetsRequestTopic,
+  newFetchRequest,
+  newFetchRequestFetchPartition,
+  newFetchRequestFetchTopic,
   newIncrementalAlterConfigsRequest,
   newIncrementalAlterConfigsRequestAlterableConfig,
   newIncrementalAlterConfigsRequestAlterConfigsResource,
+  newMetadataRequest,
+  newMetadataRequestTopic,
   newPartitionProduceData,
   newProduceRequest,
   newTopicProduceData,
+  newWriteShareGroupStateRequest,
   type ProduceResponse,
+  type WriteShareGroupStateResponse,
 } from '@skarab/protocol';
-import { buildBatch } from '@skarab/records';
+import { buildBatch, iterateBatches } from '@skarab/records';
 import { until } from '../../harness/eventually.ts';
 import { type KafkaJvm, requireKafkaJvm, runProgram } from '../../harness/kafka-jvm/jvm.ts';
 import { connectTo, scratchDirectory, skarab, startBroker, waitForTopics } from '../../harness/raw-client/brokers.ts';
@@ -63,10 +72,10 @@ interface Turn {
 }
 
 /** By default, a share group starts at the latest offset. */
-async function startAtEarliest(client: RawClient): Promise<void> {
-  const configs = [
-    newIncrementalAlterConfigsRequestAlterableConfig({ name: 'share.auto.offset.reset', value: 'earliest' }),
-  ];
+async function startAtEarliest(client: RawClient, others: Readonly<Record<string, string>> = {}): Promise<void> {
+  const configs = Object.entries({ 'share.auto.offset.reset': 'earliest', ...others }).map(([name, value]) =>
+    newIncrementalAlterConfigsRequestAlterableConfig({ name, value }),
+  );
   const resource = { resourceType: GROUP_RESOURCE, resourceName: GROUP, configs };
   const { responses } = await client.call<IncrementalAlterConfigsResponse>(
     ApiKey.INCREMENTAL_ALTER_CONFIGS,
@@ -172,3 +181,65 @@ for (const end of ['stop', 'kill'] as const) {
     assert.doesNotMatch(dump, /Error|Exception|Found invalid/);
   });
 }
+
+/** Stores offsets 0 and 1 in state ARCHIVING, as a leader does just before it appends their dead letters. */
+async function persistArchiving(client: RawClient): Promise<void> {
+  const metadata = newMetadataRequest({ topics: [newMetadataRequestTopic({ name: TOPIC })] });
+  const { topicId } = (await client.call<MetadataResponse>(ApiKey.METADATA, 12, metadata)).topics[0]!;
+  const stateBatches = [{ firstOffset: 0n, lastOffset: 1n, deliveryState: 3, deliveryCount: 1 }];
+  const state = { stateEpoch: 100, leaderEpoch: 0, startOffset: 0n, deliveryCompleteCount: 0, stateBatches };
+  const topics = [{ topicId, partitions: [{ partition: 0, ...state }] }];
+  const request = newWriteShareGroupStateRequest({ groupId: GROUP, topics });
+  const { results } = await client.call<WriteShareGroupStateResponse>(ApiKey.WRITE_SHARE_GROUP_STATE, 1, request);
+  assert.equal(results[0]!.partitions[0]!.errorCode, ErrorCode.NONE);
+}
+
+async function valuesIn(client: RawClient, topic: string): Promise<string[]> {
+  const partitions = [newFetchRequestFetchPartition({ partition: 0, partitionMaxBytes: 1 << 20 })];
+  const request = newFetchRequest({ topics: [newFetchRequestFetchTopic({ topic, partitions })] });
+  const { records } = (await client.call<FetchResponse>(ApiKey.FETCH, 12, request)).responses[0]!.partitions[0]!;
+  const batches = [...iterateBatches(records as Uint8Array)];
+  return batches.flatMap((batch) => [...batch.records()].map(({ value }) => Buffer.from(value!).toString()));
+}
+
+test('Skarab and JVM Kafka append the dead letters that the other has left in state ARCHIVING', async (t) => {
+  const jvm = await requireKafkaJvm(t);
+  if (jvm === undefined) return;
+  const queue = 'dlq.shared';
+
+  for (const distributions of [
+    [jvm, skarab],
+    [skarab, jvm],
+  ]) {
+    const dataDir = await scratchDirectory(t);
+    for (const [i, distribution] of distributions.entries()) {
+      const broker = await startBroker(t, distribution, { dataDir, format: i === 0, properties });
+      const client = await connectTo(t, broker.port);
+      if (i === 0) {
+        const configs = { 'errors.deadletterqueue.group.enable': 'true' };
+        await createTopics(client, [
+          { name: TOPIC, partitions: 1 },
+          { name: queue, partitions: 1, configs },
+        ]);
+        await startAtEarliest(client, {
+          'errors.deadletterqueue.topic.name': queue,
+          'errors.deadletterqueue.copy.record.enable': 'true',
+        });
+        await produce(client);
+      }
+
+      await waitForTopics(client, { [TOPIC]: 1, [queue]: 1 });
+      await waitForCoordinator(client, GROUP);
+      const reader = new ShareReader(client, GROUP);
+      await reader.join(TOPIC);
+      if (i === 0) await persistArchiving(client);
+      else {
+        assert.deepEqual(await reader.acquire(RECORDS - 2), [[2, RECORDS - 1, 1]]);
+        await until(async () => (await offsets(client)).lag === RECORDS - 2);
+        assert.deepEqual(await valuesIn(client, queue), ['0', '1']);
+      }
+      client.close();
+      await broker.stop();
+    }
+  }
+});
