@@ -111,7 +111,8 @@ function assignorNames(config: ParsedBrokerConfig, name: keyof typeof assignors)
   for (const given of config.get(name)) {
     const found = known.find((pair) => pair.includes(given))?.[0];
     if (found === undefined) throw new ConfigError(name, given, 'Class cannot be found');
-    if (names.includes(found))
+    // Share groups have the stricter rule of `checkOneShareAssignor`.
+    if (names.includes(found) && name !== 'group.share.assignors')
       throw new ConfigError(
         name,
         given,
