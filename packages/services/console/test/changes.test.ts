@@ -1,54 +1,22 @@
 import assert from 'node:assert/strict';
-import { mkdtempDisposableSync, readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { after, before, test } from 'node:test';
-import type { Admin, Producer } from '@skarab/client';
-import { SchemaRegistry } from '@skarab/serde';
-import type { Service } from '@skarab/service';
-import { startBroker, type TestBroker } from '@skarab/testing';
+import { test } from 'node:test';
 import { eventually } from '../../../../tests/harness/eventually.ts';
 import type { Page } from '../src/api/common.ts';
 import type { CompatibilityResult, SchemaVersion } from '../src/api/services.ts';
 import type { DeletionPreview } from '../src/api/topics.ts';
 import { GROUP_ORDERS, type Orders, SUBJECT_ORDERS, TOPIC_ORDERS } from '../src/core/list-orders.ts';
 import { sortedBy } from '../src/core/sorting.ts';
-import { startConsole, Visitor } from './visitor.ts';
+import { startFixture } from './fixture.ts';
 
-const directory = mkdtempDisposableSync(join(tmpdir(), 'changes-'));
-const auditFile = join(directory.path, 'audit.jsonl');
-let broker: TestBroker;
-let admin: Admin;
-let producer: Producer;
-let registry: SchemaRegistry;
-let server: Service;
-let visitor: Visitor;
-
-before(async () => {
-  broker = await startBroker({ schemaRegistry: true, config: { 'log.retention.ms': -1 } });
-  const kafka = await broker.client();
-  [admin, producer] = [kafka.admin(), kafka.producer()];
-  registry = new SchemaRegistry({ url: broker.schemaRegistryUrl });
-  server = await startConsole(broker.bootstrapServers, {
-    'read.only': 'false',
-    'schema.registry.url': broker.schemaRegistryUrl,
-    'connect.url': 'http://127.0.0.1:1',
-    'audit.log.file': auditFile,
-  });
-  visitor = new Visitor(server);
-});
-
-after(async () => {
-  await Promise.all([server.close(), admin.close(), producer.close()]);
-  await broker.close();
-  directory.remove();
+const { admin, producer, registry, visitor, readAuditLog } = await startFixture({
+  'connect.url': 'http://127.0.0.1:1',
 });
 
 const avro = (...fields: object[]) => ({
   schemaType: 'AVRO' as const,
   schema: JSON.stringify({ type: 'record', name: 'A', fields }),
 });
-const audited = (pattern: RegExp): void => assert.match(readFileSync(auditFile, 'utf8'), pattern);
+const audited = (pattern: RegExp): void => assert.match(readAuditLog(), pattern);
 
 test('an unknown value comes last in both directions', () => {
   const values = [2, undefined, 10, Number.NaN, 0];

@@ -1,36 +1,15 @@
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
-import type { Admin, Kafka, Producer } from '@skarab/client';
+import { test } from 'node:test';
 import { avro, SchemaRegistry } from '@skarab/serde';
-import type { Service } from '@skarab/service';
-import { startBroker, type TestBroker } from '@skarab/testing';
+import { startBroker } from '@skarab/testing';
 import type { Produced, SearchProgress, SearchQuery, ShownRecord } from '../src/api/records.ts';
+import { startFixture } from './fixture.ts';
 import { startConsole, Visitor } from './visitor.ts';
 
 const LONG = '9223372036854775807';
-let broker: TestBroker;
-let kafka: Kafka;
-let admin: Admin;
-let producer: Producer;
-let server: Service;
-let visitor: Visitor;
-
-before(async () => {
-  broker = await startBroker({ schemaRegistry: true, config: { 'log.retention.ms': -1 } });
-  kafka = await broker.client();
-  [admin, producer] = [kafka.admin(), kafka.producer()];
-  server = await startConsole(broker.bootstrapServers, {
-    'read.only': 'false',
-    'schema.registry.url': broker.schemaRegistryUrl,
-    'mask.fields': 'people*:email,people*:card.number,people*:token',
-    'max.searches': '4',
-  });
-  visitor = new Visitor(server);
-});
-
-after(async () => {
-  await Promise.all([server.close(), admin.close(), producer.close()]);
-  await broker.close();
+const { broker, kafka, admin, producer, visitor } = await startFixture({
+  'mask.fields': 'people*:email,people*:card.number,people*:token',
+  'max.searches': '4',
 });
 
 const valuesOf = async (topic: string, query?: SearchQuery): Promise<string[]> =>

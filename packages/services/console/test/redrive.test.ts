@@ -1,36 +1,19 @@
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
-import type { Admin, Kafka, Producer } from '@skarab/client';
-import type { Service } from '@skarab/service';
-import { startBroker, type TestBroker } from '@skarab/testing';
+import { test } from 'node:test';
 import { eventually, until } from '../../../../tests/harness/eventually.ts';
 import type { GroupDetails } from '../src/api/groups.ts';
 import type { ShownRecord } from '../src/api/records.ts';
 import type { RedriveProgress, RedriveRequest } from '../src/api/redrive.ts';
 import { shareFailureOf } from '../src/core/dead-letter.ts';
 import { ledgerNameOf } from '../src/redrive/ledger.ts';
+import { startFixture } from './fixture.ts';
 import { startConsole, Visitor } from './visitor.ts';
 
 const PROPERTIES = { 'read.only': 'false', 'mask.fields': 'masked*:email' };
-let broker: TestBroker;
-let kafka: Kafka;
-let admin: Admin;
-let producer: Producer;
-let server: Service;
-let visitor: Visitor;
-
-before(async () => {
-  const heartbeats = { 'group.share.heartbeat.interval.ms': 100, 'group.share.min.heartbeat.interval.ms': 100 };
-  broker = await startBroker({ config: { ...heartbeats, 'errors.deadletterqueue.topic.name.prefix': '' } });
-  kafka = await broker.client();
-  [admin, producer] = [kafka.admin(), kafka.producer()];
-  server = await startConsole(broker.bootstrapServers, PROPERTIES);
-  visitor = new Visitor(server);
-});
-
-after(async () => {
-  await Promise.all([server.close(), admin.close(), producer.close()]);
-  await broker.close();
+const { broker, kafka, admin, producer, visitor } = await startFixture(PROPERTIES, {
+  'group.share.heartbeat.interval.ms': 100,
+  'group.share.min.heartbeat.interval.ms': 100,
+  'errors.deadletterqueue.topic.name.prefix': '',
 });
 
 type Outcome = RedriveProgress & { readonly failure: string | undefined };

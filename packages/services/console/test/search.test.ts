@@ -1,49 +1,26 @@
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
-import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
-import type { Admin, Producer } from '@skarab/client';
-import { SchemaRegistry, schemaHeader } from '@skarab/serde';
-import type { Service } from '@skarab/service';
-import { startBroker, startCluster, type TestBroker } from '@skarab/testing';
+import { after, test } from 'node:test';
+import { schemaHeader } from '@skarab/serde';
+import { startCluster } from '@skarab/testing';
 import { until } from '../../../../tests/harness/eventually.ts';
 import type { Example, SearchQuery, ShownRecord } from '../src/api/records.ts';
+import { startFixture } from './fixture.ts';
 import { startConsole, Visitor } from './visitor.ts';
 
 const directory = mkdtempDisposableSync(join(tmpdir(), 'search-'));
-const auditFile = join(directory.path, 'audit.jsonl');
-let broker: TestBroker;
-let admin: Admin;
-let producer: Producer;
-let registry: SchemaRegistry;
-let server: Service;
-let visitor: Visitor;
+after(() => directory.remove());
+mkdirSync(join(directory.path, 'common'));
+writeFileSync(join(directory.path, 'common/money.proto'), 'syntax = "proto3"; message Money { int64 cents = 1; }');
+const order = 'import "common/money.proto"; message Order { int32 id = 1; string item = 2; Money price = 3; }';
+writeFileSync(join(directory.path, 'order.proto'), `syntax = "proto3"; package shop; ${order}`);
 
-before(async () => {
-  mkdirSync(join(directory.path, 'common'));
-  writeFileSync(join(directory.path, 'common/money.proto'), 'syntax = "proto3"; message Money { int64 cents = 1; }');
-  const order = 'import "common/money.proto"; message Order { int32 id = 1; string item = 2; Money price = 3; }';
-  writeFileSync(join(directory.path, 'order.proto'), `syntax = "proto3"; package shop; ${order}`);
-  broker = await startBroker({ schemaRegistry: true, config: { 'log.retention.ms': -1 } });
-  const kafka = await broker.client();
-  [admin, producer] = [kafka.admin(), kafka.producer()];
-  registry = new SchemaRegistry({ url: broker.schemaRegistryUrl });
-  server = await startConsole(broker.bootstrapServers, {
-    'read.only': 'false',
-    'schema.registry.url': broker.schemaRegistryUrl,
-    'mask.fields': 'people:email',
-    'protobuf.directory': directory.path,
-    'audit.log.file': auditFile,
-  });
-  visitor = new Visitor(server);
-});
-
-after(async () => {
-  await Promise.all([server.close(), admin.close(), producer.close()]);
-  await broker.close();
-  directory.remove();
+const { broker, kafka, admin, producer, registry, visitor, readAuditLog } = await startFixture({
+  'mask.fields': 'people:email',
+  'protobuf.directory': directory.path,
 });
 
 async function fill(topic: string, records: readonly object[], partitions = 1): Promise<void> {
@@ -209,7 +186,7 @@ test('an export has all matches with all digits, is audited, and says if it ends
   const lines = (await exported('many', 'format=jsonl&cel=value.n%3E=300')).trimEnd().split('\n');
   assert.equal(new Set(lines.map((line) => JSON.parse(line).value.n)).size, 600);
   assert.ok(lines.length === 600 && lines.every((line) => line.includes('9223372036854775807')));
-  assert.match(readFileSync(auditFile, 'utf8'), /"Exports records".*"many".*"records":600/);
+  assert.match(readAuditLog(), /"Exports records".*"many".*"records":600/);
 
   assert.match(await exported('many', 'format=jsonl&limit=2'), /^(.*\n){2}\{"incomplete":"It ends at its limit.*\n$/);
   assert.doesNotMatch(await exported('many', 'format=jsonl&limit=900'), /incomplete/);
