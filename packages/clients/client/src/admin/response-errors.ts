@@ -7,11 +7,11 @@ export interface PossibleFailure {
   readonly errorMessage?: string | null;
 }
 
-/** Returns the error that the fields report, or undefined if the code is NONE. */
+/** Returns the error that the fields report, or undefined if the code is NONE. An empty message counts as none. */
 export function errorIn({ errorCode, errorMessage }: PossibleFailure): ApiError | undefined {
   return errorCode === ErrorCode.NONE
     ? undefined
-    : new ApiError(errorCode, errorMessage ?? defaultErrorMessage(errorCode));
+    : new ApiError(errorCode, errorMessage || defaultErrorMessage(errorCode));
 }
 
 /**

@@ -56,7 +56,8 @@ export async function describeScramCredentials(
   access: AdminCluster,
   users?: readonly string[],
 ): Promise<Outcomes<ScramUser>> {
-  const request = { users: users?.map((name) => ({ name })) ?? null };
+  // Null also means all users, but JVM Kafka 4.3 then never responds to a request that it rejects.
+  const request = { users: (users ?? []).map((name) => ({ name })) };
   const { results } = await access.call(describeUserScramCredentialsApi, request);
   return new Map(
     results.map((result) => {
