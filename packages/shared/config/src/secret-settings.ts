@@ -13,7 +13,7 @@ const SECRET_NAME =
   /(password|passphrase|pwd|secret|token|credentials|authorization|jaas\.config|user\.info|(keystore|private|api|account|secret|access)[._-]?key)$/i;
 const SUSPECT_NAME =
   /password|passwd|passphrase|authorization|secret|jaas|credential|token|user\.info|(private|api|access|keystore)[._-]?key/i;
-const SUSPECT_VALUE = /(password|pwd|secret|token|(api|access|account)[_-]?key)=|authorization.?:/i;
+const SUSPECT_VALUE = /(password|pwd|secret|token|(api|access|account)[_-]?key)=|authorization.?:|PRIVATE KEY-----/i;
 /** Matches settings that hold HTTP headers. Any header can contain an API key, whatever the header's name. */
 const HEADERS_NAME = /(^|[._])headers(\.(additional|custom|extra|static))?$/i;
 /**
@@ -28,6 +28,10 @@ const PROTECTION_NAME = /security\.protocol|sasl\.mechanism|trust|sslmode|sslroo
 const SECRET_PARTS = [
   // The password in a URL, or a token in place of the user name. Base64 passwords often contain unescaped slashes.
   /:\/\/[^\s/:@]*:(?:([^\s/@]+)|(?!\d+[/?#,])([^\s@]{1,512}))@|https?:\/\/([^\s/:@]+):?@/gi,
+  // Oracle's JDBC URLs have the form jdbc:oracle:thin:USER/PASSWORD@HOST.
+  /jdbc:oracle:\w+:[^\s/:@]*\/(?:"([^"]+)"|([^\s@]+))@/gi,
+  // A member of a JSON document, such as the key file of a service account.
+  /(?:password|passphrase|secret|token|(?:private|api|access|account)[_-]?key)"\s*:\s*"((?:[^"\\]|\\.)+)"/gi,
   // An option of a login module, or a parameter of a connection string.
   /(?:password|pwd|secret|token|(?:api|access|account)[_-]?key)=(?:"([^"]+)"|'([^']+)'|([^\s&;"']+))/gi,
   /[?&](?:key|sig|signature|code|auth)=([^\s&#"']+)/gi,
