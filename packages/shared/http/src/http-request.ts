@@ -54,6 +54,11 @@ export class HttpRequest {
     return this.#exchange.signal;
   }
 
+  /** Names the caller for the request log, if the handler has authenticated it by other means, such as a session. */
+  attributeTo(caller: Caller): void {
+    this.#exchange.caller = caller;
+  }
+
   /**
    * Reads the whole body. Call it only once.
    *

@@ -5,6 +5,9 @@ import type { Incoming } from '../http-port.ts';
 
 const familyOf = (address: string): 'ipv4' | 'ipv6' => (isIP(address) === 6 ? 'ipv6' : 'ipv4');
 
+/** Some proxies write a hop as `198.51.100.3:5555` or `[2001:db8::1]:443`. */
+const withoutPort = (hop: string): string => hop.replace(/^\[(.*)\](?::\d+)?$|^([\d.]+):\d+$/, '$1$2');
+
 /** Returns whether a string is an IP address, or a network such as `10.0.0.0/8`. */
 export function isNetwork(text: string): boolean {
   const [, address = '', bits = '0'] = /^([^/]+)(?:\/(\d+))?$/.exec(text) ?? [];
@@ -35,7 +38,7 @@ export class TrustedProxies {
 
     const hops = String(headers['x-forwarded-for'] ?? '').split(',');
     while (address !== undefined && this.#networks.check(address, familyOf(address))) {
-      const hop = hops.pop()?.trim() ?? '';
+      const hop = withoutPort(hops.pop()?.trim() ?? '');
       if (isIP(hop) === 0) break;
       address = canonicalAddress(hop);
     }
