@@ -71,6 +71,8 @@ const MAX_CALLERS = 1000;
  * interrupted.
  */
 const IDLE_MS = 180_000;
+/** For this long, `prepare` repeats a refusal without asking Kafka again. */
+const REFUSAL_MS = 10_000;
 
 export class CallerClients {
   readonly #options: CallerClientsOptions;
@@ -84,6 +86,8 @@ export class CallerClients {
    * tokens.
    */
   readonly #closing = new Set<Promise<void>>();
+  /** The recent refusals to create a delegation token, by principal. */
+  readonly #refusals = new Map<string, { readonly error: HttpError; readonly untilMs: number }>();
 
   constructor(options: CallerClientsOptions) {
     this.#options = options;
@@ -117,6 +121,31 @@ export class CallerClients {
     this.#entries.delete(key);
     this.#entries.set(key, entry);
     return entry.client;
+  }
+
+  /**
+   * Waits until the caller has a delegation token, if it needs one. Without this call, a failure to create the token
+   * closes the caller's clients, whose requests may then fail without its reason.
+   *
+   * @throws HttpError 403 if this service may not act for the caller.
+   * @throws HttpError 503 if the token cannot be created for another reason.
+   * @throws the same errors as `of`.
+   */
+  async prepare(caller: Caller): Promise<void> {
+    if (this.#tokens === undefined) return;
+    const [{ clock }, owner] = [this.#options, formatPrincipal(caller.principal)];
+    for (const [name, { untilMs }] of this.#refusals) if (untilMs <= clock.monotonicMs()) this.#refusals.delete(name);
+    const refusal = this.#refusals.get(owner);
+    if (refusal !== undefined) throw refusal.error;
+
+    this.of(caller);
+    try {
+      await this.#entries.get(owner)?.delegated?.firstToken();
+    } catch (error) {
+      if (error instanceof HttpError && error.status === 403)
+        this.#refusals.set(owner, { error, untilMs: clock.monotonicMs() + REFUSAL_MS });
+      throw error;
+    }
   }
 
   /**

@@ -31,6 +31,7 @@ export class DelegationTokenSaslClient implements SaslClient {
   readonly #clock: Clock;
   readonly #onFailed: () => void;
   #current: { readonly token: Promise<CallerToken>; readonly createdMs: number; replaceAtMs: number } | undefined;
+  #hasHadToken = false;
 
   constructor({ owner, tokens, clock, onFailed }: DelegationTokenOptions) {
     this.#owner = owner;
@@ -58,6 +59,15 @@ export class DelegationTokenSaslClient implements SaslClient {
     };
   }
 
+  /**
+   * Waits for the first token. It does not wait for later ones, because open connections work without them.
+   *
+   * @throws the errors of `CallerTokens.create`.
+   */
+  async firstToken(): Promise<void> {
+    if (!this.#hasHadToken) await this.#token();
+  }
+
   /** Expires the token. A client that is still in use gets a new token when it next authenticates. It never rejects. */
   async close(): Promise<void> {
     const token = await this.#current?.token.catch(() => undefined);
@@ -72,6 +82,7 @@ export class DelegationTokenSaslClient implements SaslClient {
     this.#current = next;
     next.token.then(
       ({ lifetimeMs }) => {
+        this.#hasHadToken = true;
         next.replaceAtMs = nowMs + lifetimeMs / 2;
       },
       () => {
