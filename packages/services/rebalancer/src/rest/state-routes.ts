@@ -127,6 +127,7 @@ function monitorState(rest: RestContext): object {
   const unknown = latest?.brokers.reduce((sum, { unknownReplicas = 0 }) => sum + unknownReplicas, 0) ?? 0;
   return {
     state: latest === undefined ? 'LOADING' : 'RUNNING',
+    clusterId: latest?.clusterId,
     trained: false,
     trainingPct: 0,
     numMonitoredWindows: latest === undefined ? 0 : 1,
