@@ -5,9 +5,12 @@ import { join } from 'node:path';
 import type { Kafka } from '@skarab/client';
 import { chromium } from 'playwright-core';
 import { buildPage } from '../../../tools/build/page.ts';
+import { until } from '../../harness/eventually.ts';
 import { requireThirdParty, scratchDirectory, testOnBoth } from '../harness.ts';
 import { LONGEST, openShop, SECURED } from './shop.ts';
 import { Visitor, WIDE } from './visitor.ts';
+
+const COMMITTED = { isolationLevel: 'read_committed' } as const;
 
 interface Scene {
   readonly kafka: Kafka;
@@ -265,6 +268,47 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await changes(user, 'del', 'orders-2=10');
     await user.confirm();
     await user.row('orders').first().waitFor({ state: 'detached' });
+  },
+
+  async 'a change without a response is in doubt, and an export that is cut off is not saved'(user, { open }) {
+    await open('topics/exact');
+    await user.page.route('**/export?*', (route) => route.fulfill({ body: '{"partition":0}\n' }), { times: 1 });
+    await user.enter({ Export: 'jsonl' }, user.page);
+    await user.sees('The export was cut off');
+
+    await user.page.route('**/records?topicId=*', (route) => route.fulfill({ status: 504 }), { times: 1 });
+    await user.press('Produce');
+    await user.press('Produce', user.dialog);
+    await user.sees('The change may have been made anyway.');
+    await user.inspect('change-in-doubt');
+  },
+
+  async 'an aborted record, an oversized value and an overlooked partition say so'(user, { kafka, open }) {
+    await using admin = kafka.admin();
+    await using producer = kafka.producer({ transactionalId: 'odd', maxRequestSize: 20 << 20 });
+    await admin.createTopics({ name: 'odd', partitions: 2, configs: { 'max.message.bytes': 20 << 20 } });
+    const transaction = await producer.beginTransaction();
+    await transaction.send({ topic: 'odd', partition: 0, value: Buffer.alloc(17 << 20) });
+    await transaction.abort();
+    await until(async () => (await admin.listOffsets({ topic: 'odd', partition: 0 }, COMMITTED)).offset > 0);
+
+    await open('topics/odd?uncommitted=true&record=0-0');
+    await user.row('Aborted').waitFor();
+    const link = user.page.getByRole('link', { name: 'Download all' });
+    const [download] = await Promise.all([user.page.waitForEvent('download'), link.click()]);
+    assert.equal(readFileSync(await download.path()).length, 17 << 20);
+    await user.inspect('aborted-record');
+    await user.press('Send again');
+    await user.sees('The copy will count as committed.');
+
+    await admin.alterGroupOffsets('old/../flink', { topic: 'odd', partition: 1, offset: 0 });
+    // This is what nginx does with a path, if it removes a prefix.
+    await user.page.route(/%2F/, (route) => route.continue({ url: route.request().url().replaceAll('%2F', '/') }));
+    await user.page.route('**/health/visibility', (route) => route.fulfill({ status: 403, json: { message: 'No.' } }));
+    await open('groups/old%2F..%2Fflink');
+    await user.sees('Up to date, except in 1 partition');
+    await user.sees('cover only the topics that you may see');
+    await user.inspect('untracked-partition');
   },
 };
 

@@ -72,7 +72,10 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     assert.equal(await user.page.locator('main img').count(), 0);
 
     await user.page.keyboard.press('Escape');
-    await user.change('Reset', {}, user.row('retention.ms'));
+    await user.press('Reset', user.row('retention.ms'));
+    await user.dialog.locator('ins', { hasText: '(7 d)' }).waitFor();
+    await user.inspect('config-reset');
+    await user.confirm();
     await user.row('retention.ms').waitFor({ state: 'detached' });
     await user.change('Delete', { 'Type the topic’s name': 'drafts' });
     await user.row('payments').waitFor();
@@ -301,6 +304,8 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
       replicaMoves: 40,
       leaderMoves: 12,
       bytesToMove: 4e10,
+      topics: ['orders', 'payments'],
+      warnings: ['These partitions have no leader, and cannot move until they have one: solo-0.'],
       balance: pair(61, 100),
       goals: [
         { name: 'ReplicaDistributionGoal', status: 'FIXED' },
@@ -308,6 +313,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
       ],
       brokers: [70, 50, 0].map((load, id) => ({
         id,
+        fault: id === 1 ? 'is down' : undefined,
         diskBytes: pair(load * 1e9, 4e10),
         replicas: pair(load, 40),
         leaders: pair(load / 2, 20),
@@ -318,17 +324,24 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.page.route('**/rebalance/proposal', (route) => route.fulfill({ json: proposal }));
     await user.page.route('**/rebalance', (route) => {
       const method = route.request().method();
-      if (method !== 'GET') progress = { ...progress, isRunning: method === 'POST' };
+      const isRunning = method === 'POST';
+      const execution = { id: undefined, operation: 'rebalance', origin: 'Ticket 7', notes: ['Its throttles stay.'] };
+      if (method !== 'GET')
+        progress = { ...progress, isRunning, execution: { ...execution, state: isRunning ? 'running' : 'failed' } };
       return route.fulfill({ json: progress });
     });
 
     await user.follow('Security', 'Rebalance');
-    await user.sees('70 → 40');
+    for (const text of ['70 → 40', 'Broker 1 is down.', 'solo-0']) await user.sees(text);
     await user.inspect('rebalance');
     await user.change('Start rebalance');
     await user.sees('10 of 40 moves finished');
-    await user.change('Stop rebalance');
-    await user.sees('70 → 40');
+    await user.press('Stop rebalance');
+    await user.sees(/Ticket 7.*what they have copied is discarded/);
+    await user.inspect('rebalance-stop');
+    await user.confirm();
+    for (const text of ['70 → 40', 'The latest rebalance has failed.', 'Its throttles stay.']) await user.sees(text);
+    await user.inspect('rebalance-failed');
   },
 
   async 'ACLs, users and quotas are created and deleted'(user) {

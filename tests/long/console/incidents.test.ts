@@ -227,6 +227,8 @@ async function rebalance(stage: Stage): Promise<void> {
   await user.page.getByText('A rebalance is running.').waitFor({ state: 'detached' });
   await until(async () => (await admin.listPartitionReassignments()).length === 0);
   assert.ok((await countMoved()) > 0);
+  await user.sees('The latest rebalance has succeeded.');
+  await user.sees(/Requested by \w+ in the console/);
   await user.sees('Balancedness now');
   await user.inspect('rebalanced');
   await user.follow('Overview');

@@ -32,6 +32,9 @@ const connect = createServer(({ url = '' }, response) => {
     'key.passphrase': SECRET,
     headers: `Authorization: Bearer ${SECRET}`,
     url: `https://example.com/?api_key=${SECRET}`,
+    oracle: `jdbc:oracle:thin:scott/${SECRET}@//db:1521/x`,
+    keyfile: `{"type": "service_account", "private_key": "${SECRET}"}`,
+    pem: `-----BEGIN RSA PRIVATE KEY-----\n${SECRET}`,
     table: 'orders',
   });
 });

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { eventually } from '../../../../tests/harness/eventually.ts';
 import type { Page } from '../src/api/common.ts';
 import type { CompatibilityResult, SchemaVersion } from '../src/api/services.ts';
-import type { DeletionPreview } from '../src/api/topics.ts';
+import type { DeletionPreview, TopicDetails } from '../src/api/topics.ts';
 import { GROUP_ORDERS, type Orders, SUBJECT_ORDERS, TOPIC_ORDERS } from '../src/core/list-orders.ts';
 import { sortedBy } from '../src/core/sorting.ts';
 import { startFixture } from './fixture.ts';
@@ -139,7 +139,11 @@ test('the offsets of one topic are deleted, and the audit log keeps them', async
     'both',
     ['left', 'right'].map((topic) => ({ topic, partition: 0, offset: 7 })),
   );
-  await eventually(() => visitor.call('DELETE', 'groups/both/offsets/left'));
+  for (const seen of ['0:6', '1:7'])
+    await eventually(async () =>
+      assert.match(await visitor.outcome('DELETE', `groups/both/offsets/left?former=${seen}`), /^409/),
+    );
+  await visitor.call('DELETE', 'groups/both/offsets/left?former=0:7');
   assert.deepEqual(
     (await admin.listGroupOffsets('both')).offsets.map(({ topic }) => topic),
     ['right'],
@@ -180,4 +184,31 @@ test('a topic and its subject link to each other, and a service that is down giv
     assert.deepEqual(links, { subjects: ['linked-value'], connectors: null }),
   );
   assert.deepEqual(await visitor.get('links?subject=linked-value'), { topics: ['linked'], connectors: null });
+});
+
+test('a configuration shows the value after a reset, and is changed only from the value that the user saw', async () => {
+  await admin.createTopics({
+    name: 'tuned',
+    partitions: 1,
+    configs: { 'segment.ms': 5000, 'cleanup.policy': 'compact' },
+  });
+  const { configs } = await visitor.get<TopicDetails>('topics/tuned');
+  assert.deepEqual(
+    configs!.flatMap(({ inherited }) => inherited ?? []),
+    ['delete', '604800000'],
+  );
+  const change = (seen: string) =>
+    visitor.outcome('PATCH', 'topics/tuned', { configs: { 'segment.ms': '9000' }, former: { 'segment.ms': seen } });
+  assert.match(await change('4000'), /^409/);
+  assert.match(await change('5000'), /^20/);
+});
+
+test('a name that is encoded twice survives a proxy that decodes and resolves the path', async () => {
+  await admin.createTopics({ name: 'slashes', partitions: 1 });
+  for (const group of ['old/../billing', 'billing'])
+    await admin.alterGroupOffsets(group, { topic: 'slashes', partition: 0, offset: 0 });
+  await visitor.call('DELETE', 'groups/old%252F..%252Fbilling?encoded=twice');
+  const left = (await admin.listGroups()).map(({ groupId }) => groupId).filter((name) => name.endsWith('billing'));
+  assert.deepEqual(left, ['billing']);
+  assert.match(await visitor.outcome('GET', 'groups/%25?encoded=twice'), /^400/);
 });

@@ -10,7 +10,7 @@ import type { Brokers } from '../src/api/cluster.ts';
 import type { Page } from '../src/api/common.ts';
 import type { GroupDetails, ResetPreview } from '../src/api/groups.ts';
 import type { Activity, CheckName, CheckResult } from '../src/api/health.ts';
-import type { TopicRow } from '../src/api/topics.ts';
+import type { TopicDetails, TopicRow } from '../src/api/topics.ts';
 import { type Check, judgeCluster } from '../src/core/health/verdict.ts';
 import { startConsole, Visitor } from './visitor.ts';
 
@@ -418,4 +418,64 @@ test('whichever requests fail, are forbidden or are slow, nothing that is broken
       }),
     );
   await transaction.abort();
+});
+
+test('a group without members is not simply up to date if it has no offset in a partition with records', async () => {
+  await using broker = await startBroker({ topics: [{ topic: 'orders', partitions: 4 }] });
+  const kafka = await broker.client();
+  await using admin = kafka.admin();
+  for (const partition of [0, 1, 2]) await writeOld(kafka, 'orders', partition, 50);
+  await admin.deleteRecords([10, 50].map((before, index) => ({ topic: 'orders', partition: index + 1, before })));
+  await admin.alterGroupOffsets('flink', { topic: 'orders', partition: 0, offset: 50 });
+  await using server = await startConsole(broker.bootstrapServers);
+  const visitor = new Visitor(server);
+
+  await untilOverview(visitor, /\nnotice: The group flink has no offset in orders-1, .* about 40 records/, ['groups']);
+  const { untrackedCount, offsets } = await visitor.get<GroupDetails>('groups/flink');
+  assert.deepEqual([untrackedCount, offsets.map(({ lag }) => lag)], [1, [0, 40]]);
+  await admin.alterGroupOffsets('flink', { topic: 'orders', partition: 1, offset: 50 });
+  await untilOverview(visitor, /^The cluster is healthy$/, ['groups']);
+});
+
+test('an offset beyond the end asks for a reset, counts from the end in its preview, and is no lag of 0', async () => {
+  await using broker = await startBroker({ topics: ['orders'] });
+  const kafka = await broker.client();
+  await using admin = kafka.admin();
+  await writeOld(kafka, 'orders', 0, 10);
+  await admin.alterGroupOffsets('ahead', { topic: 'orders', partition: 0, offset: 500 });
+  await using server = await startConsole(broker.bootstrapServers, { 'read.only': 'false' });
+  const visitor = new Visitor(server);
+
+  await visitor.until<CheckResult>('health/groups', ({ problems }) => assert.match(problems[0]!.nextStep, /reset/));
+  const { lag } = await visitor.get<Activity>('activity');
+  assert.deepEqual([lag.now, lag.history.at(-1)![1], lag.unknownCount], [undefined, null, 1]);
+  const { rows } = await visitor.get<ResetPreview>('groups/ahead/reset-preview?to=earliest');
+  assert.deepEqual(
+    rows.map(({ from, clampedFrom, to }) => [from, clampedFrom, to]),
+    [[500, 10, 0]],
+  );
+  await visitor.call('PUT', 'groups/ahead/offsets', { rows });
+});
+
+test('a replica that a reassignment is adding does not make its topic under-replicated', async () => {
+  await using cluster = await startCluster({ brokers: 3 });
+  await using admin = (await cluster.client()).admin();
+  await admin.createTopics([
+    { name: 'moving', assignment: [[1]] },
+    { name: 'lacking', assignment: [[1, 3]] },
+  ]);
+  await cluster.stop(3);
+  await admin.alterPartitionReassignments({ topic: 'moving', partition: 0, replicas: [3] });
+  await using server = await startConsole(cluster.bootstrapServers, DEFAULT_TIMEOUT);
+  const visitor = new Visitor(server);
+  await visitor.until<TopicDetails>('topics/moving', ({ underReplicatedCount, partitions }) =>
+    assert.deepEqual([underReplicatedCount, partitions.map((one) => one.addingReplicas)], [0, [[3]]]),
+  );
+  await visitor.until<Page<TopicRow>>('topics', ({ rows }) =>
+    assert.deepEqual(
+      rows.map((row) => row.underReplicatedCount),
+      [1, 0],
+    ),
+  );
+  await untilOverview(visitor, /notice: The topic moving is being reassigned in 1 partition/, ['partitions']);
 });

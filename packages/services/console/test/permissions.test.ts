@@ -226,6 +226,31 @@ test('a redrive needs the permissions that the manual lists, and no others', asy
   await admin.deleteAcls(acls);
 });
 
+test('without DESCRIBE on the cluster, the console says so and sends no request that needs it', async () => {
+  await using server = await startConsole(address, PASSWORDS);
+  const alice = await loggedIn(server, 'alice');
+  for (const path of ['users', 'acls', 'health/quorum'])
+    assert.match(await alice.outcome('GET', path), /^403 .*This needs the DESCRIBE permission on the cluster/, path);
+  assert.equal((await alice.get<Activity>('activity')).lag.now, undefined);
+});
+
+test('a read of records that fails is audited as failed, and the request log names the user', async () => {
+  const lines: Record<string, unknown>[] = [];
+  const keep = (fields: object) => void lines.push({ ...fields });
+  await using server = await startConsole(address, PASSWORDS, { ...silentLogger, info: keep, debug: keep });
+  const alice = await loggedIn(server, 'alice');
+  const paths = ['records', 'export?format=csv', 'records/0/0', 'records/0/0/value', 'redrive'];
+  for (const path of paths) await alice.outcome('GET', `topics/visible/${path}`);
+  // This one fails only after its response has begun.
+  await alice.outcome('GET', 'topics/orders/redrive?to=visible');
+
+  assert.deepEqual(
+    lines.filter(({ cluster, action }) => cluster && action).map(({ outcome, error }) => `${outcome} ${error}`),
+    Array(paths.length + 1).fill('failed HTTP 403'),
+  );
+  assert.equal(lines.find(({ path }) => String(path).endsWith('/export'))?.['caller'], 'User:alice');
+});
+
 test('a logout ends the session and its live view, and guessing passwords is throttled', async () => {
   await using server = await startConsole(address, PASSWORDS);
   const alice = await loggedIn(server, 'alice');
@@ -448,6 +473,32 @@ test('a user of OIDC gets the permissions of their own ACLs, returns to the shar
   assert.match(await visitor.outcome('GET', 'topics'), /^401/);
 });
 
+test('a user for whom the console may create no delegation token is told so, and Kafka is not asked each time', async (t) => {
+  const issuer = await startIssuer(t);
+  const warnings: string[] = [];
+  const properties = {
+    ...PASSWORDS,
+    'client.sasl.jaas.config': PASSWORDS['client.sasl.jaas.config'].replaceAll('root', 'carol'),
+    'login.method': 'OIDC',
+    'user.mechanism': 'SCRAM-SHA-256',
+    'oidc.issuer.url': issuer.url,
+    'oidc.client.id': 'console',
+    'public.url': 'https://example.com',
+  };
+  await using server = await startConsole(address, properties, {
+    ...silentLogger,
+    warn: (_, text) => void warnings.push(text),
+  });
+  const visitor = new Visitor(server);
+  const query = new URL((await visitor.send('GET', '/login')).headers.get('location')!).searchParams;
+  issuer.challenge = query.get('code_challenge')!;
+  await visitor.send('GET', `/login/callback?code=c&state=${query.get('state')}`);
+
+  for (let count = 0; count < 10; count++)
+    assert.match(await visitor.outcome('GET', 'topics'), /^403.*may not act for User:alice.*CreateTokens/);
+  assert.ok(warnings.filter((text) => text.includes('in the name of a caller')).length < 10);
+});
+
 test('with OAUTHBEARER, the broker gets the newest token of the user, the charts outlive a token, and a logout leads to the issuer', async (t) => {
   const issuer = await startIssuer(t);
   await using server = await startConsole(address, {
@@ -528,11 +579,15 @@ test('OIDC groups decide who logs in and who writes, also later, and the audit l
     .split('\n')
     .map((line) => JSON.parse(line));
   assert.deepEqual(
-    [0, 1, -2, -1]
+    [0, 1, -3, -2, -1]
       .map((index) => entries.at(index))
-      .map(({ address, action, outcome }) => `${address} ${action} ${outcome}`),
-    ['Logs in failed', 'Logs in succeeded', 'Creates a topic succeeded', 'Deletes a topic failed'].map(
-      (line) => `203.0.113.7 ${line}`,
-    ),
+      .map(({ address, user, action, outcome }) => `${address} ${user} ${action} ${outcome}`),
+    [
+      'Logs in failed',
+      'Logs in succeeded',
+      'Creates a topic succeeded',
+      'Deletes a topic failed',
+      'Is logged out succeeded',
+    ].map((line) => `203.0.113.7 alice ${line}`),
   );
 });

@@ -218,7 +218,10 @@ test('no more is sent than was confirmed, and the next run continues there', asy
 test('the memory needs no group and survives the console, but not the DLQ itself', async () => {
   await stage('kept', ['1', '2', '3']);
   await run('kept');
-  assert.deepEqual(await admin.listGroups(), []);
+  assert.deepEqual(
+    (await admin.listGroups()).map(({ groupId }) => groupId),
+    ['schema-registry'],
+  );
   await fail('kept', '4');
   await using other = await startConsole(broker.bootstrapServers, PROPERTIES);
   assert.equal((await run('kept', undefined, new Visitor(other))).sent, 1);
@@ -287,4 +290,31 @@ test('a reason shows no masked field', async () => {
     '__streams.errors.message': 'bad {"email":"ada@x"}',
   });
   assert.deepEqual((await preview('masked')).groups, [{ topic: 'masked', reason: '***', count: 1 }]);
+});
+
+test('headers cannot send a letter to a topic in which the platform keeps its state', async () => {
+  const owned = ['__skarab_rebalancer', 'connect-configs', 'shop-totals-changelog'];
+  await stage('forged', []);
+  await admin.createTopics([...owned, 'shop-totals-repartition'].map((name) => ({ name, partitions: 1 })));
+  for (const topic of ['_schemas', ...owned, 'shop-totals-repartition'])
+    await fail('forged', topic, { '__connect.errors.topic': topic });
+  const { targets, rejectedCount } = await preview('forged');
+  assert.deepEqual([targets, rejectedCount], [[{ topic: 'shop-totals-repartition', count: 1 }], 4]);
+  assert.equal((await run('forged', { targets: [...targets, { topic: '_schemas', count: 1 }] })).sent, 1);
+});
+
+test('a dead letter keeps the masks of its origin, wherever it is read or sent', async () => {
+  await stage('common', []);
+  await admin.createTopics({ name: 'masked-in', partitions: 1 });
+  const headers = { '__connect.errors.topic': 'masked-in', '__connect.errors.exception.message': 'email=SECRET' };
+  for (const value of ['{"email":"SECRET"}', '{"email":"SECRET", broken']) await fail('common', value, headers);
+  await fail('common', '{"email":"public"}');
+
+  assert.deepEqual(await valuesOf('common-dlq'), ['{"email":"***"}', '***', '{"email":"public"}']);
+  for (const path of ['records?valueFormat=text', 'export?format=csv', 'records/0/1', 'records/0/1/value', 'redrive'])
+    assert.doesNotMatch(await visitor.outcome('GET', `topics/common-dlq/${path}`), /SECRET|base64/, path);
+  for (const query of [{ text: 'SECRET' }, { cel: 'value.email == "SECRET"' }])
+    assert.equal((await visitor.search('common-dlq', query)).matched, 0);
+  const { sent, rejectedCount } = await run('common');
+  assert.deepEqual([sent, rejectedCount], [1, 2]);
 });

@@ -4,10 +4,20 @@ import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { systemClock } from '@skarab/base';
 import { schemaHeader } from '@skarab/serde';
 import { startCluster } from '@skarab/testing';
 import { until } from '../../../../tests/harness/eventually.ts';
-import type { Example, SearchQuery, ShownRecord } from '../src/api/records.ts';
+import type { Example, SearchProgress, SearchQuery, ShownRecord } from '../src/api/records.ts';
+import { FILE_FORMATS } from '../src/core/export-formats.ts';
+import { Masks } from '../src/core/masks.ts';
+import type { ClusterView } from '../src/host/cluster-view.ts';
+import { LogScanner } from '../src/records/log-scanner.ts';
+import { fetchOptions, listRanges } from '../src/records/ranges.ts';
+import { RecordDecoder } from '../src/records/record-decoder.ts';
+import { RecordExport } from '../src/records/record-export.ts';
+import type { SearchPlan } from '../src/records/record-search.ts';
+import { SchemaDecoder } from '../src/records/schema-decoder.ts';
 import { startFixture } from './fixture.ts';
 import { startConsole, Visitor } from './visitor.ts';
 
@@ -19,7 +29,7 @@ const order = 'import "common/money.proto"; message Order { int32 id = 1; string
 writeFileSync(join(directory.path, 'order.proto'), `syntax = "proto3"; package shop; ${order}`);
 
 const { broker, kafka, admin, producer, registry, visitor, readAuditLog } = await startFixture({
-  'mask.fields': 'people:email',
+  'mask.fields': 'people:email,vip:email',
   'protobuf.directory': directory.path,
 });
 
@@ -222,4 +232,113 @@ test('a partition that is offline is named, and the others are searched and expo
   assert.deepEqual([records.length, unread], [1, [{ partition: 1, reason: 'it has no leader' }]]);
   assert.match(await exported('half', 'format=csv', user), /\n0,0,.*\r\n"incomplete: Partition 1 was not read/);
   assert.match(await user.outcome('GET', 'topics/half/records?partition=1'), /^503/);
+});
+
+test('an export can end with its number of records, so that a cut is noticed', async () => {
+  await fill('counted', [{ value: 'a' }, { value: 'b' }]);
+  for (const format of ['jsonl', 'csv']) {
+    const file = await exported('counted', `format=${format}`);
+    assert.equal(await exported('counted', `format=${format}&trailer=true`), `${file}{"exported":2}\n`);
+  }
+});
+
+test('a record that is not committed is marked wherever it is shown, and is not sent again unawares', async () => {
+  await fill('rollback', [{ value: 'plain' }]);
+  await using writer = kafka.producer({ transactionalId: 'rollback', transactionTimeoutMs: 600_000 });
+  const begin = async (value: string) => {
+    const transaction = await writer.beginTransaction();
+    await transaction.send({ topic: 'rollback', value });
+    return transaction;
+  };
+  await (await begin('aborted')).abort();
+  await (await begin('committed')).commit();
+  const open = await begin('open');
+  const expected = [undefined, 'aborted', undefined, 'undecided'];
+  const marksOf = (records: readonly ShownRecord[]) => records.map(({ transaction }) => transaction);
+
+  const { records } = await visitor.search('rollback', { from: 'oldest', uncommitted: true });
+  assert.deepEqual(marksOf(records), expected);
+  assert.deepEqual(marksOf((await visitor.search('rollback', { uncommitted: true })).records).reverse(), expected);
+  const paths = records.map(({ offset }) => `topics/rollback/records/0/${offset}`);
+  assert.deepEqual(marksOf(await Promise.all(paths.map((path) => visitor.get<ShownRecord>(path)))), expected);
+  const lines = (await exported('rollback', 'format=jsonl&uncommitted=true')).trimEnd().split('\n');
+  assert.deepEqual(marksOf(lines.map((line) => JSON.parse(line))), expected);
+  assert.match(
+    await exported('rollback', 'format=csv&uncommitted=true'),
+    /,"transaction"\r\n.*,\r\n.*,"aborted"\r\n.*,\r\n.*,"undecided"\r\n$/,
+  );
+
+  for (const path of [paths[1], paths[3]]) assert.match(await visitor.outcome('POST', `${path}/resend`), /^409/);
+  const live = visitor.events<SearchProgress>('GET', 'topics/rollback/records?from=live&uncommitted=true');
+  await live.next();
+  await visitor.call('POST', `${paths[1]}/resend`, { uncommitted: true });
+  for await (const event of live)
+    if (event.records!.length > 0) {
+      assert.deepEqual(marksOf(event.records!), ['undecided']);
+      break;
+    }
+  await open.abort();
+});
+
+test('a value that is too large to decode is found, can be downloaded, and makes an export incomplete', async () => {
+  const value = Buffer.alloc(17 << 20, 'x').fill('NEEDLE', 100, 106);
+  await using writer = kafka.producer({ maxRequestSize: 20 << 20 });
+  await admin.createTopics({ name: 'huge', partitions: 1, configs: { 'max.message.bytes': 20 << 20 } });
+  await writer.send({ topic: 'huge', value });
+
+  const { records } = await visitor.search('huge', { text: 'NEEDLE' });
+  assert.deepEqual(
+    records.map((record) => record.value.format),
+    ['oversized'],
+  );
+  assert.match(await exported('huge', 'format=jsonl'), /\n\{"incomplete":"It lacks .* of 1 record.*\n$/);
+  assert.ok(value.equals(await (await visitor.send('GET', 'topics/huge/records/0/0/value')).bytes()));
+
+  await admin.createTopics({ name: 'vip', partitions: 1, configs: { 'max.message.bytes': 20 << 20 } });
+  await writer.send({ topic: 'vip', value });
+  assert.deepEqual(await valuesOf('vip', { text: 'NEEDLE' }), []);
+  assert.match(await visitor.outcome('GET', 'topics/vip/records/0/0/value'), /^403/);
+});
+
+test('the next page says what was deleted meanwhile, and does not continue in a topic that was created again', async () => {
+  await fill('paged', Array(9).fill({ value: 'x' }));
+  const { cursor } = await visitor.search('paged', { from: 'oldest', limit: 2 });
+  const deletedCount = async () => (await visitor.search('paged', { from: 'oldest', cursor })).deleted;
+  assert.equal(await deletedCount(), 0);
+  await admin.deleteRecords({ topic: 'paged', partition: 0, before: 5 });
+  assert.equal(await deletedCount(), 3);
+  await admin.deleteTopics('paged');
+  await admin.createTopics({ name: 'paged', partitions: 1 });
+  assert.match(await visitor.outcome('GET', `topics/paged/records?from=oldest&cursor=${cursor}`), /^409/);
+});
+
+test('an export says if records were deleted under it, and has none of a topic that was created again', async () => {
+  const exportWhile = async (topic: string, disturb: () => Promise<unknown>): Promise<string> => {
+    await fill(
+      topic,
+      [0, 1, 1, 1].map((partition) => ({ partition, value: 'old' })),
+      2,
+    );
+    const view = { admin } as ClusterView;
+    const ranges = await listRanges(view, await admin.describeTopics(topic), 'earliest', true);
+    const plan = { ...ranges, topic, columns: [], limit: 9, period: [0, Infinity] } as unknown as SearchPlan;
+    const decoder = new RecordDecoder(new SchemaDecoder(undefined, systemClock), new Masks([]), topic, {}, undefined);
+    await using scanner = new LogScanner(kafka, fetchOptions(true), systemClock, new AbortController().signal);
+    let file = '';
+    for await (const piece of new RecordExport(plan, decoder, FILE_FORMATS.jsonl).pieces(scanner, undefined)) {
+      if (file === '' && piece !== '') await disturb();
+      file += piece;
+    }
+    return file;
+  };
+
+  const overtaken = await exportWhile('brief', () => admin.deleteRecords({ topic: 'brief', partition: 1, before: 2 }));
+  assert.match(overtaken, /^(.*\n){2}\{"incomplete":"2 offsets had been deleted/);
+  const replaced = await exportWhile('replaced', async () => {
+    await admin.deleteTopics('replaced');
+    await admin.createTopics({ name: 'replaced', partitions: 2 });
+    await using writer = kafka.producer();
+    for (const value of ['a', 'b', 'c']) await writer.send({ topic: 'replaced', partition: 1, value });
+  });
+  assert.match(replaced, /^.*"old".*\n\{"incomplete":"Partition 1 .* created again/);
 });

@@ -14,7 +14,12 @@ import { Table } from '../shared/table.tsx';
 const NEARLY_FULL = 0.85;
 
 const sumOf = ({ disks }: BrokerRow, metric: 'size' | 'replicaCount') =>
-  disks?.reduce((sum, disk) => sum + disk[metric], 0);
+  disks?.some((disk) => disk[metric] === undefined) ? undefined : disks?.reduce((sum, disk) => sum + disk[metric]!, 0);
+
+function faultOf({ isFenced, isSilent, disks }: BrokerRow): string | undefined {
+  if (isFenced || isSilent) return isFenced ? 'Fenced' : 'No response';
+  return disks?.some(({ error }) => error !== undefined) ? 'A disk has failed' : undefined;
+}
 
 function Usage({ disk: { error, totalBytes, usableBytes } }: { readonly disk: Disk }) {
   if (error !== undefined) return <Badge tone="critical">{error}</Badge>;
@@ -41,13 +46,8 @@ const BrokerTable = ({ brokers }: { readonly brokers: readonly BrokerRow[] }) =>
       },
       {
         title: 'State',
-        sort: ({ isFenced, isSilent }) => Number(!isFenced && !isSilent),
-        cell: ({ isFenced, isSilent }) =>
-          isFenced || isSilent ? (
-            <Badge tone="critical">{isFenced ? 'Fenced' : 'No response'}</Badge>
-          ) : (
-            <Badge tone="good">Active</Badge>
-          ),
+        sort: (broker) => Number(faultOf(broker) === undefined),
+        cell: (broker) => <Badge tone={faultOf(broker) ? 'critical' : 'good'}>{faultOf(broker) ?? 'Active'}</Badge>,
       },
       { title: 'Address', sort: (row) => row.address, kind: 'code', cell: ({ address }) => address },
       { title: 'Rack', sort: (row) => row.rack, cell: ({ rack }) => rack ?? '–' },

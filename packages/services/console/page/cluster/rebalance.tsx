@@ -1,4 +1,5 @@
 import type { RebalanceProgress, RebalanceProposal } from '../../src/api/services.ts';
+import { listText } from '../../src/core/health/wording.ts';
 import { ActionButton } from '../shared/action-button.tsx';
 import { request, urlOf } from '../shared/api.ts';
 import { count, counted, size, words } from '../shared/format.ts';
@@ -6,7 +7,8 @@ import { Icon } from '../shared/icon.tsx';
 import { Bar, Facts, Heading } from '../shared/layout.tsx';
 import { useLoaded } from '../shared/loaded.ts';
 import { useClusterPermission } from '../shared/session.ts';
-import { Loading, WhenLoaded } from '../shared/states.tsx';
+import { Alert, Loading, WhenLoaded } from '../shared/states.tsx';
+import { ExecutionCard } from './execution.tsx';
 
 /** The response of `rebalance/proposal`. It is an empty object while the proposal is still being computed. */
 type Proposed = RebalanceProposal | { readonly brokers?: undefined };
@@ -17,8 +19,10 @@ const LOADS = [
   ['leaders', 'Leaders', count],
 ] as const;
 
-const send = (method: string, outcome: string, proposal?: string) => () =>
-  request(method, urlOf(['rebalance'], { proposal })).then(() => outcome);
+const NAMED_TOPICS = 10;
+
+const start = (proposal: string | undefined) => () =>
+  request('POST', urlOf(['rebalance'], { proposal })).then(() => 'The rebalance has started.');
 
 /** Bar charts of each broker's load, now and after the proposed moves. */
 const LoadCharts = ({ brokers }: Pick<RebalanceProposal, 'brokers'>) => (
@@ -34,9 +38,11 @@ const LoadCharts = ({ brokers }: Pick<RebalanceProposal, 'brokers'>) => (
               <i class="before" /> now <i /> proposed
             </small>
           </h2>
-          {brokers.map(({ id, [load]: { before, after } }) => (
+          {brokers.map(({ id, fault, [load]: { before, after } }) => (
             <div key={id}>
-              <span>Broker {id}</span>
+              <span class={fault && 'warning-text'}>
+                Broker {id} {fault}
+              </span>
               <span class="quiet">{before === after ? format(after) : `${format(before)} → ${format(after)}`}</span>
               <Bar part={before} whole={whole} tone="neutral" />
               <Bar part={after} whole={whole} />
@@ -48,35 +54,59 @@ const LoadCharts = ({ brokers }: Pick<RebalanceProposal, 'brokers'>) => (
   </div>
 );
 
-function Proposal({ proposal, isAllowed }: { readonly proposal: RebalanceProposal; readonly isAllowed: boolean }) {
-  const { id, replicaMoves, leaderMoves, bytesToMove, balance, goals, brokers } = proposal;
+interface ProposalProps {
+  readonly proposal: RebalanceProposal;
+  readonly isAllowed: boolean;
+  onRenew(): void;
+}
+
+function Proposal({ proposal, isAllowed, onRenew }: ProposalProps) {
+  const { id, replicaMoves, leaderMoves, bytesToMove, topics, warnings, balance, goals, brokers } = proposal;
   const hasMoves = replicaMoves + leaderMoves > 0;
   const moves = [
     ...(replicaMoves > 0 ? [`${counted(replicaMoves, 'replica')} with ${size(bytesToMove)}`] : []),
     ...(leaderMoves > 0 ? [counted(leaderMoves, 'leader')] : []),
   ].join(' and ');
+  const faults = brokers.flatMap(({ id, fault }) => (fault ? `Broker ${id} ${fault}.` : []));
   const open = goals.filter(({ status }) => status === 'VIOLATED' || status === 'FIXED');
 
   return (
     <>
+      {faults.length > 0 && (
+        <Alert
+          failure={{
+            message: faults.join(' '),
+            advice: 'Repair that first. The scores and goals below do not say that the cluster is healthy.',
+          }}
+        />
+      )}
       <div class="toolbar">
         <h2>{hasMoves ? `The rebalancer proposes to move ${moves}.` : 'No move would improve the balance.'}</h2>
         <div class="actions">
+          <button type="button" onClick={onRenew}>
+            New proposal
+          </button>
           <ActionButton
             label="Start rebalance"
             title="Start the rebalance?"
             look="primary"
             isAllowed={isAllowed && hasMoves}
-            run={send('POST', 'The rebalance has started.', id)}
+            run={start(id)}
             effect={`This moves ${moves}. ${id ? 'Nothing moves if the cluster has changed since this proposal.' : 'The plan is computed again from the current load.'} Copying uses network and disk bandwidth, and you can stop it at any time.`}
           />
         </div>
       </div>
+      {warnings.map((warning) => (
+        <p key={warning} class="warning-text">
+          {warning}
+        </p>
+      ))}
       <Facts
         facts={{
           'Balancedness now': `${count(balance.before)} of 100`,
           'Balancedness afterwards': `${count(balance.after)} of 100`,
           'Data to move': size(bytesToMove),
+          Topics: listText(topics, NAMED_TOPICS) || undefined,
         }}
       />
       <LoadCharts brokers={brokers} />
@@ -84,7 +114,7 @@ function Proposal({ proposal, isAllowed }: { readonly proposal: RebalanceProposa
       <ul class="card checks" aria-label="Goals">
         <li>
           <span>
-            <Icon name="good" />
+            <Icon name={faults.length > 0 ? 'unknown' : 'good'} />
             {count(goals.length - open.length)} of {counted(goals.length, 'goal')}
           </span>
           <small>Already met</small>
@@ -109,7 +139,7 @@ function ProposalLoader({ isAllowed }: { readonly isAllowed: boolean }) {
     <WhenLoaded loaded={loaded}>
       {(proposal) =>
         proposal.brokers ? (
-          <Proposal proposal={proposal} isAllowed={isAllowed} />
+          <Proposal proposal={proposal} isAllowed={isAllowed} onRenew={loaded.retry} />
         ) : (
           <Loading text="The rebalancer is computing a proposal…" />
         )
@@ -118,39 +148,6 @@ function ProposalLoader({ isAllowed }: { readonly isAllowed: boolean }) {
   );
 }
 
-const RunningRebalance = ({
-  progress,
-  isAllowed,
-}: {
-  readonly progress: RebalanceProgress;
-  readonly isAllowed: boolean;
-}) => (
-  <section class="card load stack">
-    <div class="toolbar">
-      <h2>A rebalance is running.</h2>
-      <div class="actions">
-        <ActionButton
-          label="Stop rebalance"
-          title="Stop the rebalance?"
-          look="danger"
-          isAllowed={isAllowed}
-          run={send('DELETE', 'The rebalance is stopping.')}
-          effect="No further move begins. The replicas that have moved stay where they are."
-        />
-      </div>
-    </div>
-    <progress
-      aria-label="Rebalance"
-      value={progress.bytes ? progress.movedBytes : progress.finishedMoves}
-      max={progress.bytes || progress.moves || 1}
-    />
-    <p>
-      {count(progress.finishedMoves)} of {counted(progress.moves, 'move')} finished, {size(progress.movedBytes)} of{' '}
-      {size(progress.bytes)} copied
-    </p>
-  </section>
-);
-
 export function Rebalance() {
   const loaded = useLoaded<RebalanceProgress>(urlOf(['rebalance']), ({ isRunning }) => (isRunning ? 1000 : 5000));
   const isAllowed = useClusterPermission('ALTER');
@@ -158,13 +155,15 @@ export function Rebalance() {
     <>
       <Heading title="Rebalance" />
       <WhenLoaded loaded={loaded}>
-        {(progress) =>
-          progress.isRunning ? (
-            <RunningRebalance progress={progress} isAllowed={isAllowed} />
-          ) : (
-            <ProposalLoader isAllowed={isAllowed} />
-          )
-        }
+        {({ execution, ...progress }) => (
+          <>
+            {/* The key closes the dialog if another execution begins. */}
+            {execution && (
+              <ExecutionCard key={execution.id} execution={execution} progress={progress} isAllowed={isAllowed} />
+            )}
+            {!progress.isRunning && <ProposalLoader isAllowed={isAllowed} />}
+          </>
+        )}
       </WhenLoaded>
     </>
   );

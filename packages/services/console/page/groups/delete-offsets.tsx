@@ -12,7 +12,11 @@ export function DeleteOffsets({ group: { groupId, offsets, operations } }: { rea
   const offsetsIn = (topic = '') =>
     Object.fromEntries((committed.get(topic) ?? []).map(({ partition, offset }) => [`${topic}-${partition}`, offset]));
   const run = async ({ topic }: Values): Promise<string> => {
-    await request('DELETE', urlOf(['groups', groupId, 'offsets', topic!]));
+    const former = committed
+      .get(topic!)
+      ?.map(({ partition, offset }) => `${partition}:${offset}`)
+      .join();
+    await request('DELETE', urlOf(['groups', groupId, 'offsets', topic!], { former }));
     return `The offsets in ${topic} were deleted.`;
   };
 

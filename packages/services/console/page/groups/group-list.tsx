@@ -5,6 +5,7 @@ import { Heading, State } from '../shared/layout.tsx';
 import { linkFact } from '../shared/links.tsx';
 import { RemoteList } from '../shared/list.tsx';
 import { linkTo } from '../shared/route.ts';
+import { HiddenTopicsNote } from './hidden-topics.tsx';
 import { Lag, ProgressBadge, timeBehind } from './progress.tsx';
 
 const SHOWN_TOPICS = 3;
@@ -36,6 +37,7 @@ export const GroupTable = ({ topic }: { readonly topic?: string }) => (
 export const GroupList = () => (
   <>
     <Heading title="Groups" />
+    <HiddenTopicsNote />
     <GroupTable />
   </>
 );

@@ -10,6 +10,7 @@ import { useLoaded } from '../shared/loaded.ts';
 import { linkTo, navigate } from '../shared/route.ts';
 import { Empty, WhenLoaded } from '../shared/states.tsx';
 import { DeleteOffsets } from './delete-offsets.tsx';
+import { HiddenTopicsNote } from './hidden-topics.tsx';
 import { ProgressBadge, timeBehind } from './progress.tsx';
 import { Reset } from './reset.tsx';
 import { Topology } from './topology.tsx';
@@ -163,6 +164,7 @@ export function Group({ name }: { readonly name: string }) {
                 ...links,
               }}
             />
+            <HiddenTopicsNote />
             {group.unknownReason && <p class="warning-text">The lag is not fully known: {group.unknownReason}</p>}
             {group.lostCount !== undefined && (
               <p class="warning-text">
@@ -170,9 +172,20 @@ export function Group({ name }: { readonly name: string }) {
                 committed past them.
               </p>
             )}
+            {group.untrackedCount !== undefined && (
+              <p class="warning-text">
+                The group has no offset in {counted(group.untrackedCount, 'partition')} with records. Its total lag
+                leaves them out.
+              </p>
+            )}
             {group.progress !== undefined && (
               <div class="columns">
-                <Chart title="Lag" unit="records behind" series={group.lagHistory} now={group.lag} />
+                <Chart
+                  title="Lag"
+                  unit={group.lag === 1 ? 'record behind' : 'records behind'}
+                  series={group.lagHistory}
+                  now={group.lag}
+                />
                 <Chart
                   title="Consumption"
                   unit="records a second in the last minute"

@@ -1,6 +1,6 @@
 /** The cells that say how a group is doing. */
 import type { GroupStatus, Progress, TimeLag } from '../../src/api/groups.ts';
-import { count, duration } from '../shared/format.ts';
+import { count, counted, duration } from '../shared/format.ts';
 import { Badge, type Tone } from '../shared/layout.tsx';
 import { Sparkline } from '../shared/sparkline.tsx';
 
@@ -16,12 +16,15 @@ const BADGES: Readonly<Record<Progress, readonly [string, Tone]>> = {
 };
 const BOUNDS = { 'at-least': '≥ ', 'at-most': '≤ ' };
 
-export function ProgressBadge({ group: { progress, stuckMs, catchUpMs, lostCount } }: { readonly group: GroupStatus }) {
+export function ProgressBadge({ group }: { readonly group: GroupStatus }) {
+  const { progress, stuckMs, catchUpMs, lostCount, untrackedCount } = group;
   if (progress === undefined) return <>–</>;
   const [text, tone] = BADGES[progress];
+  const isPartial = tone === 'good' && untrackedCount !== undefined;
   return (
-    <Badge tone={lostCount !== undefined && tone === 'good' ? 'warning' : tone}>
+    <Badge tone={lostCount !== undefined && tone === 'good' ? 'warning' : isPartial ? 'neutral' : tone}>
       {text}
+      {isPartial && `, except in ${counted(untrackedCount, 'partition')}`}
       {stuckMs !== undefined && ` for ${duration(stuckMs)}`}
       {catchUpMs !== undefined && ` in ${duration(catchUpMs)}`}
       {lostCount !== undefined && `, missed ${count(lostCount)}`}

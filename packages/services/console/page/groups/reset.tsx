@@ -18,10 +18,10 @@ const TARGETS = {
 const VALUE_LABELS: Values = { time: 'Local time', offset: 'Offset', shift: 'Distance (negative goes back)' };
 const SHOWN_ROWS = 200;
 
-function effectOf({ from, to }: ResetRow): string {
-  if (from === undefined) return 'Starts here';
+function effectOf({ from, clampedFrom: now = from, to }: ResetRow): string {
   if (from === to) return 'No change';
-  return to < from ? `Reads ${count(from - to)} again` : `Skips ${count(to - from)}`;
+  if (now === undefined || now === to) return 'Starts here';
+  return to < now ? `Reads ${count(now - to)} again` : `Skips ${count(to - now)}`;
 }
 
 /**
@@ -96,7 +96,7 @@ function Preview({ rows }: { readonly rows: readonly ResetRow[] }) {
           { title: 'Partition', sort: (row) => row.partition, kind: 'number', cell: ({ partition }) => partition },
           { title: 'Now', sort: (row) => row.from, kind: 'number', cell: ({ from }) => plain(from) },
           { title: 'Then', sort: (row) => row.to, kind: 'number', cell: ({ to }) => to },
-          { title: 'Effect', sort: ({ from, to }) => to - Number(from), cell: effectOf },
+          { title: 'Effect', sort: ({ from, clampedFrom = from, to }) => to - Number(clampedFrom), cell: effectOf },
         ]}
       />
       {rows.length > SHOWN_ROWS && (

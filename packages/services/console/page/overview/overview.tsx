@@ -46,7 +46,7 @@ const Flow = ({ activity: { throughput, lag, busiestTopics, slowestGroups } }: {
     <div class="stack">
       <Chart
         title="Lag of all groups"
-        unit={`records behind${without(lag, 'group')}`}
+        unit={lag.now === undefined ? 'No group was measured' : `records behind${without(lag, 'group')}`}
         series={lag.history}
         now={lag.now}
       />

@@ -2,12 +2,16 @@ import { useEffect, useState } from 'preact/hooks';
 import type { ExportFormat } from '../../src/api/records.ts';
 import { type RequestError, send, toRequestError, urlOf } from '../shared/api.ts';
 import { download } from '../shared/download.ts';
-import { size } from '../shared/format.ts';
+import { counted, size } from '../shared/format.ts';
 import { notify } from '../shared/toast.tsx';
 import { searchQuery } from './search-form.tsx';
 
 const FORMATS: Readonly<Record<ExportFormat, string>> = { jsonl: 'JSON lines', csv: 'CSV' };
 const INCOMPLETE = /(?:^|\n)(?:\{"incomplete":"(.*)"\}|"incomplete: (.*)"\r)\n$/;
+/**
+ * A proxy can end a response cleanly although the console has gone. Only the trailer proves that nothing is missing.
+ */
+const TRAILER = /(?<=^|\n)\{"exported":(\d+)\}\n$/;
 
 interface Props {
   readonly topic: string;
@@ -24,12 +28,15 @@ export function Export({ topic, onFailure }: Props) {
     setRunning(stop);
     onFailure(undefined);
     try {
-      const url = urlOf(['topics', topic, 'export'], { ...searchQuery(), cursor: undefined, format });
-      const file = await (await send('GET', url, undefined, stop.signal)).blob();
+      const url = urlOf(['topics', topic, 'export'], { ...searchQuery(), cursor: undefined, format, trailer: 'true' });
+      const body = await (await send('GET', url, undefined, stop.signal)).blob();
+      const trailer = TRAILER.exec(await body.slice(-100).text());
+      if (trailer === null) throw new Error('The export was cut off on its way, and was not saved. Try again.');
+      const file = body.slice(0, -trailer[0].length, body.type);
       download(`${topic}.${format}`, file);
       const gap = INCOMPLETE.exec(await file.slice(-10_000).text());
       if (gap !== null) throw new Error(`The export is incomplete. ${gap[1] ?? gap[2]}`);
-      notify(`Exported ${size(file.size)}.`);
+      notify(`Exported ${counted(Number(trailer[1]), 'record')}, ${size(file.size)}.`);
     } catch (error) {
       if (!stop.signal.aborted) onFailure(toRequestError(error));
     }

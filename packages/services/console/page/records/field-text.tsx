@@ -13,11 +13,11 @@ export const isJsonField = ({ format }: Field): boolean => /^(json|schema|protob
 export const searchedText = (): string | undefined => currentRoute().query['text'];
 
 /**
- * Returns the placeholder (`null`, `hidden` or `empty`) for a field that has no text to show, and undefined for any
- * other field. The placeholder is styled so that it cannot be confused with record content.
+ * Returns the placeholder (`null`, `hidden`, `oversized` or `empty`) for a field that has no text to show, and
+ * undefined for any other field. The placeholder is styled so that it cannot be confused with record content.
  */
 export function placeholderFor({ format, text }: Field) {
-  const word = format === 'null' || format === 'hidden' ? format : text === '' ? 'empty' : undefined;
+  const word = /^(null|hidden|oversized)$/.test(format) ? format : text === '' ? 'empty' : undefined;
   return word && <span class="absent">{word}</span>;
 }
 

@@ -23,6 +23,7 @@ const FORMATS: Record<Field['format'], string> = {
   uuid: 'UUID',
   bytes: 'Bytes',
   hidden: 'Hidden',
+  oversized: 'Not decoded',
 };
 
 function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
@@ -49,8 +50,15 @@ function textOf({ text, base64 = '' }: Field, form: string | undefined): string 
 const save = (name: string, { text, base64 }: Field, isStored: boolean): void =>
   download(name, new Blob([isStored ? bytesOf(base64!) : text], { type: 'application/octet-stream' }));
 
+interface Props {
+  readonly title: string;
+  readonly field: Field;
+  /** The URL of the stored bytes. */
+  readonly url: string;
+}
+
 /** Shows a record's key or value, with buttons to choose the display form. */
-export function FieldView({ title, field }: { readonly title: string; readonly field: Field }) {
+export function FieldView({ title, field, url }: Props) {
   const { format, base64, note } = field;
   const isJson = isJsonField(field);
   const forms = [
@@ -87,6 +95,11 @@ export function FieldView({ title, field }: { readonly title: string; readonly f
                 {one}
               </button>
             ))}
+          {format === 'oversized' && (
+            <a class="button" href={url} download={title.toLowerCase()}>
+              Download all
+            </a>
+          )}
           {isSecureContext && isWhole && text !== '' && (
             <button type="button" onClick={copy}>
               Copy

@@ -14,6 +14,7 @@ import { FormatTag, placeholderFor, searchedText } from './field-text.tsx';
 import { FieldView } from './field-view.tsx';
 import { sentText } from './produce.tsx';
 import { ShareFailure } from './share-failure.tsx';
+import { TRANSACTION_TEXTS, TransactionBadge } from './transaction-badge.tsx';
 
 const closed = (): string => linkWith({ record: undefined });
 
@@ -32,9 +33,15 @@ export function RecordPanel({ topic, place }: { readonly topic: TopicDetails; re
 
   const record = loaded.isStale ? undefined : loaded.data;
   // Memoize the content, because a live view renders five times a second and a record can be large.
-  const content = useMemo(() => record && <Content record={record} />, [record, text]);
+  const content = useMemo(() => record && <Content record={record} path={path} />, [record, text]);
+  const warning = record?.transaction && TRANSACTION_TEXTS[record.transaction];
   const resend = async ({ to }: Values) =>
-    sentText(await request<Produced>('POST', changeUrlOf(topic, 'records', partition, offset, 'resend'), { to }));
+    sentText(
+      await request<Produced>('POST', changeUrlOf(topic, 'records', partition, offset, 'resend'), {
+        to,
+        uncommitted: warning !== undefined,
+      }),
+    );
   const onKeyDown = ({ key, target }: KeyboardEvent) =>
     key === 'Escape' && !(target as Element).closest('dialog') && navigate(closed());
 
@@ -51,6 +58,7 @@ export function RecordPanel({ topic, place }: { readonly topic: TopicDetails; re
             run={resend}
             effect="A copy with the same key, value and headers is appended to the topic. Its consumers will process it."
           >
+            {warning && <p class="warning-text">{warning} The copy will count as committed.</p>}
             <Field label="Topic" name="to" initial={topic.name} isRequired />
           </ActionButton>
           <a class="button" href={closed()} aria-label="Close the record">
@@ -63,14 +71,25 @@ export function RecordPanel({ topic, place }: { readonly topic: TopicDetails; re
   );
 }
 
-const Content = ({ record, record: { timestamp, key, value, headers } }: { readonly record: ShownRecord }) => (
+interface ContentProps {
+  readonly record: ShownRecord;
+  readonly path: readonly string[];
+}
+
+const Content = ({ record, record: { timestamp, transaction, key, value, headers }, path }: ContentProps) => (
   <>
+    {transaction && (
+      <p>
+        <TransactionBadge record={record} />
+        {TRANSACTION_TEXTS[transaction]} Consumers with read_committed do not get it.
+      </p>
+    )}
     <small>
       {time(timestamp)} local time · timestamp {timestamp}
     </small>
     <ShareFailure record={record} />
-    <FieldView title="Key" field={key} />
-    <FieldView title="Value" field={value} />
+    <FieldView title="Key" field={key} url={urlOf([...path, 'key'])} />
+    <FieldView title="Value" field={value} url={urlOf([...path, 'value'])} />
     <section aria-label="Headers">
       <div class="toolbar">
         <h3>Headers</h3>

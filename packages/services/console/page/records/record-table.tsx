@@ -6,6 +6,7 @@ import { Marked } from '../shared/json.tsx';
 import { currentRoute, linkWith, navigate } from '../shared/route.ts';
 import { SortHeader } from '../shared/sort-header.tsx';
 import { FieldPreview, searchedText } from './field-text.tsx';
+import { TransactionBadge } from './transaction-badge.tsx';
 
 const placeOf = ({ partition, offset }: ShownRecord): string => `${partition}-${offset}`;
 
@@ -113,6 +114,7 @@ function Row({ record, columns, selection }: Omit<Props, 'records'> & { readonly
         );
       })}
       <td class="code value">
+        <TransactionBadge record={record} />
         <FieldPreview field={record.value} />
       </td>
     </tr>

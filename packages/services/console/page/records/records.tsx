@@ -112,7 +112,7 @@ function Progress({
   readonly isLive: boolean;
 }) {
   const { scanned = 0, total, withheld = 0, matched = 0, failed = 0, firstFailure } = progress ?? {};
-  const { undecoded = 0, firstUndecoded, unread = [] } = progress ?? {};
+  const { deleted = 0, undecoded = 0, firstUndecoded, unread = [] } = progress ?? {};
   const isRunning = phase === 'running';
   const text = isLive
     ? `${count(matched)} matched of ${count(scanned)} new${matched > records.length ? `, of which at most ${LIVE_LENGTH} are shown` : ''}`
@@ -138,6 +138,9 @@ function Progress({
           An open transaction hides {counted(withheld, 'newer offset')}. Choose “Uncommitted” in the options to see
           more.
         </span>
+      )}
+      {deleted > 0 && (
+        <span class="warning-text">Skipped {counted(deleted, 'offset')} that Kafka has deleted meanwhile.</span>
       )}
       {unread.length > 0 && (
         <span class="warning-text">

@@ -5,13 +5,15 @@
 
 import type { ComponentChildren } from 'preact';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { events, type RequestError, toRequestError } from './api.ts';
+import { events, isInDoubt, type RequestError, toRequestError } from './api.ts';
 import { ClusterName } from './cluster-name.tsx';
 import { Difference, type Texts } from './difference.tsx';
 import { type Values, valuesOf } from './fields.tsx';
 import { useIsWritable } from './session.ts';
 import { Alert } from './states.tsx';
 import { notify } from './toast.tsx';
+
+const DOUBT = 'The change may have been made anyway. Look before you repeat it.';
 
 interface ActionButtonProps {
   /** The text of the button that opens the dialog. */
@@ -72,11 +74,12 @@ function Dialog({ onClose, ...props }: ActionButtonProps & { onClose(): void }) 
       events.dispatchEvent(new Event('change'));
     } catch (error) {
       const failure = toRequestError(error);
-      if (closed.signal.aborted) notify(failure.message);
+      if (closed.signal.aborted) notify(isInDoubt(failure) ? `${failure.message} ${DOUBT}` : failure.message);
       else setState({ failure });
     }
   };
 
+  const isDoubtful = state.failure !== undefined && isInDoubt(state.failure);
   const onSubmit = (event: Event): void => {
     event.preventDefault();
     if (!state.isBusy) void submit(event.currentTarget as HTMLFormElement);
@@ -97,9 +100,10 @@ function Dialog({ onClose, ...props }: ActionButtonProps & { onClose(): void }) 
         {children && blockedReason === undefined && <div class="stack fields">{children}</div>}
         {props.diff && blockedReason === undefined && <Changes diff={props.diff} />}
         {state.failure && <Alert failure={state.failure} />}
+        {isDoubtful && <strong class="warning-text">{DOUBT}</strong>}
         <div class="actions">
           <button type="button" onClick={() => dialog.current!.close()}>
-            {state.isBusy ? 'Close' : 'Cancel'}
+            {state.isBusy || isDoubtful ? 'Close' : 'Cancel'}
           </button>
           <button
             type="submit"
@@ -107,7 +111,7 @@ function Dialog({ onClose, ...props }: ActionButtonProps & { onClose(): void }) 
             disabled={blockedReason !== undefined}
             aria-busy={state.isBusy ?? false}
           >
-            {props.confirm ?? props.label}
+            {isDoubtful ? 'Repeat anyway' : (props.confirm ?? props.label)}
           </button>
         </div>
       </form>

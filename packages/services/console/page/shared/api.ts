@@ -18,15 +18,26 @@ export class RequestError extends Error implements Failure {
 
 const UNREACHABLE = { message: 'The console does not respond.', advice: 'Check that it runs and that you reach it.' };
 
+/** Whether a change may have been made despite this failure, because a response was lost somewhere on its way. */
+export const isInDoubt = ({ status, message }: RequestError): boolean =>
+  message === UNREACHABLE.message || (status >= 500 && !message.includes('nothing was changed'));
+
 /**
  * The page's event bus. It fires `login` when the session may have ended, and `change` after the user has changed
  * something in the cluster.
  */
 export const events = new EventTarget();
 
+/** A proxy or the browser could take such a name for a part of the path, so it is encoded twice. */
+const FRAGILE_NAME = /[/\\]|^\.\.?$/;
+
 /** Returns the API URL for a path below the currently selected cluster. */
-export const urlOf = (path: readonly (string | number)[], query: Query = {}): string =>
-  `api/clusters/${[currentRoute().cluster, ...path].map(encodeURIComponent).join('/')}${queryText(query)}`;
+export function urlOf(path: readonly (string | number)[], query: Query = {}): string {
+  const names = [currentRoute().cluster, ...path].map(String);
+  const isFragile = names.some((name) => FRAGILE_NAME.test(name));
+  const escaped = isFragile ? names.map((name) => encodeURIComponent(name).replaceAll('.', '%2E')) : names;
+  return `api/clusters/${escaped.map(encodeURIComponent).join('/')}${queryText({ ...query, encoded: isFragile && 'twice' })}`;
+}
 
 /** Returns the URL for a change of a topic. The server rejects the change if the topic has been created again. */
 export const changeUrlOf = ({ name, topicId }: Pick<TopicDetails, 'name' | 'topicId'>, ...path: string[]): string =>

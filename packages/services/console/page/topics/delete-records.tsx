@@ -21,7 +21,11 @@ function Preview({ preview: { topicId, rows, unread } }: { readonly preview: Del
   const changed = rows.filter((row) => deletedOf(row) > 0).map(({ partition, before }) => ({ partition, before }));
   return (
     <>
-      {changed.length > 0 && <input type="hidden" name="deletion" value={JSON.stringify({ topicId, rows: changed })} />}
+      <input
+        type="hidden"
+        name="deletion"
+        value={changed.length > 0 ? JSON.stringify({ topicId, rows: changed }) : ''}
+      />
       <Table
         noun="deletions"
         rows={rows}
@@ -99,7 +103,9 @@ export function DeleteRecords({
   readonly topic: TopicDetails;
 }) {
   const run = async ({ deletion, repeated }: Values): Promise<string> => {
-    if (deletion === undefined) throw new Error('The preview shows no record to delete.');
+    if (deletion === undefined)
+      throw new Error('Nothing was deleted, because the preview was not ready. Check it, and confirm again.');
+    if (deletion === '') throw new Error('Nothing was deleted, because the preview had no record to delete.');
     if (repeated !== name) throw new Error(`Type ${name} to delete these records.`);
     await request('DELETE', urlOf(['topics', name, 'records']), JSON.parse(deletion));
     return 'The records were deleted. The brokers free the disk space a few minutes later.';

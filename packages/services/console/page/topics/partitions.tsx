@@ -8,10 +8,12 @@ import { Badge, Bar } from '../shared/layout.tsx';
 import { LocalList } from '../shared/list.tsx';
 import { linkTo } from '../shared/route.ts';
 
-const replicasOf = ({ replicas, inSyncReplicas }: PartitionRow) =>
+const replicasOf = ({ replicas, inSyncReplicas, addingReplicas }: PartitionRow) =>
   replicas.map((id) =>
     inSyncReplicas.includes(id) ? (
       <Badge key={id}>{id}</Badge>
+    ) : addingReplicas.includes(id) ? (
+      <Badge key={id}>Broker {id} is being added</Badge>
     ) : (
       <Badge key={id} tone="warning">
         Broker {id} is out of sync

@@ -23,13 +23,13 @@ function entered(name: string, text = ''): string {
   return unit === undefined ? text : withoutUnit(text, unit);
 }
 
-function changeOf(name: string, before: string | null, after: string | null) {
-  const explained = (value: string | null) => {
-    const meaning = meaningOf({ name, value });
-    return { [name]: meaning === undefined ? value : `${value} (${meaning})` };
-  };
-  return changedSettings(explained(before), explained(after));
+function explained(name: string, value: string | null): string | null {
+  const meaning = meaningOf({ name, value });
+  return meaning === undefined ? value : `${value} (${meaning})`;
 }
+
+const changeOf = (name: string, before: string | null, after: string | null) =>
+  changedSettings({ [name]: explained(name, before) }, { [name]: explained(name, after) });
 
 export function TopicConfigs({ topic }: { readonly topic: TopicDetails }) {
   if (topic.configs === undefined)
@@ -38,26 +38,29 @@ export function TopicConfigs({ topic }: { readonly topic: TopicDetails }) {
     );
 
   const isAllowed = topic.operations.includes('ALTER_CONFIGS');
-  const set = async (name: string, value: string | null): Promise<string> => {
-    await request('PATCH', changeUrlOf(topic), { configs: { [name]: value } } satisfies TopicChange);
-    return `${name} is now ${value ?? 'the default'}.`;
+  const set = async (name: string, former: string | null, value: string | null): Promise<string> => {
+    await request('PATCH', changeUrlOf(topic), {
+      configs: { [name]: value },
+      former: { [name]: former },
+    } satisfies TopicChange);
+    return `${name} is now ${explained(name, value) ?? 'the default'}.`;
   };
 
-  const actionsOf = ({ name, value, source }: Config) => (
+  const actionsOf = ({ name, value, source, inherited }: Config) => (
     <>
       <ActionButton
         label="Reset"
         title={`Reset ${name}?`}
         isAllowed={isAllowed && source === 'DYNAMIC_TOPIC_CONFIG'}
-        run={() => set(name, null)}
-        diff={() => changeOf(name, value, null)}
-        effect={`The topic ${topic.name} gets the cluster’s default instead of ${value}.${warningFor(name)}`}
+        run={() => set(name, value, null)}
+        diff={() => changeOf(name, value, inherited ?? null)}
+        effect={`The topic ${topic.name} gets the cluster’s default, ${inherited === undefined ? 'which Kafka does not report' : explained(name, inherited)}, instead of ${explained(name, value)}.${warningFor(name)}`}
       />
       <ActionButton
         label="Change"
         title={`Change ${name}`}
         isAllowed={isAllowed}
-        run={(values) => set(name, entered(name, values['value']))}
+        run={(values) => set(name, value, entered(name, values['value']))}
         diff={(values) => changeOf(name, value, entered(name, values['value']))}
         effect={`The new value applies to ${topic.name} at once.${warningFor(name)}`}
       >

@@ -25,9 +25,9 @@ export interface Disk {
   readonly error: string | undefined;
   readonly totalBytes: number | undefined;
   readonly usableBytes: number | undefined;
-  /** The total size of the replicas in this log directory. */
-  readonly size: number;
-  readonly replicaCount: number;
+  /** The total size of the replicas in this log directory. A directory that has failed reports none. */
+  readonly size: number | undefined;
+  readonly replicaCount: number | undefined;
 }
 
 export interface Quorum {

@@ -65,6 +65,8 @@ export interface Config {
   /** Kafka's name for the source of the value, such as DYNAMIC_TOPIC_CONFIG or DEFAULT_CONFIG. */
   readonly source: string;
   readonly isDefault: boolean;
+  /** The value that a topic gets if its own is removed. Undefined if Kafka does not report it. */
+  readonly inherited?: string | undefined;
 }
 
 /** The values of up to 15 minutes, oldest first. A value is null if it could not be measured. */

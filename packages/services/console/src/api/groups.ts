@@ -43,6 +43,11 @@ export interface GroupStatus extends TimeLag {
   readonly stuckMs: number | undefined;
   /** The number of offsets that were deleted before the group had read them. They are not part of `lag`. */
   readonly lostCount?: number | undefined;
+  /**
+   * The number of partitions with records, in the group's topics, where it has neither an offset nor a member. It is
+   * at most 100. Their records are not part of `lag`.
+   */
+  readonly untrackedCount?: number | undefined;
   /** Why the group may be further behind than it seems. */
   readonly unknownReason: string | undefined;
 }
@@ -61,7 +66,8 @@ export interface GroupRow extends GroupStatus {
 
 /**
  * The response of `GET C/groups/GROUP`. `DELETE` on that path deletes a group without members, and
- * `DELETE C/groups/GROUP/offsets/TOPIC` deletes its offsets in one topic.
+ * `DELETE C/groups/GROUP/offsets/TOPIC` deletes its offsets in one topic. With `former=PARTITION:OFFSET,…`, that fails
+ * with 409 if the group has other offsets now.
  */
 export interface GroupDetails extends GroupRow {
   readonly coordinator: number | undefined;
@@ -112,7 +118,7 @@ export interface TopologyNode {
 export interface GroupOffset extends TimeLag {
   readonly topic: string;
   readonly partition: number;
-  /** The committed offset; undefined if the partition is assigned but has no commit yet. */
+  /** The committed offset; undefined if the partition has no commit yet. */
   readonly offset: number | undefined;
   readonly endOffset: number | undefined;
   /** Without a commit, it counts from the start of the log, unless the group is known to start at the end. */
@@ -147,5 +153,7 @@ export interface ResetRow {
   readonly topicId?: string | undefined;
   readonly partition: number;
   readonly from?: number | undefined;
+  /** The start or the end of the log, if `from` lies outside it. */
+  readonly clampedFrom?: number | undefined;
   readonly to: number;
 }

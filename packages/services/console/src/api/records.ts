@@ -17,8 +17,9 @@ export interface Field {
    * - `protobuf` and `msgpack`: JSON, decoded from that format.
    * - `int32`, `int64` and `double`: guessed from the size, unless the user has chosen them.
    * - `bytes`: hexadecimal digits.
+   * - `oversized`: empty, because the field is too large to decode.
    */
-  readonly format: Decoder | 'null' | 'json' | 'schema' | 'hidden';
+  readonly format: Decoder | 'null' | 'json' | 'schema' | 'hidden' | 'oversized';
   readonly text: string;
   readonly size: number;
   /** Whether `text` has been truncated for a list. Requesting the single record returns all of it. */
@@ -33,12 +34,17 @@ export interface Field {
 
 /**
  * A record as the user may see it. `GET C/topics/TOPIC/records/PARTITION/OFFSET` returns a single one, and takes
- * `Decoders` as its query.
+ * `Decoders` as its query. With `/key` or `/value` after that path, it returns the stored bytes of that part.
  */
 export interface ShownRecord {
   readonly partition: number;
   readonly offset: number;
   readonly timestamp: number;
+  /**
+   * Set if consumers with `read_committed` do not get the record: its transaction was aborted, or it lies in or behind
+   * a transaction that is still open.
+   */
+  readonly transaction?: 'aborted' | 'undecided' | undefined;
   readonly key: Field;
   readonly value: Field;
   /**
@@ -64,7 +70,9 @@ export interface Decoders {
 
 /**
  * The `format` of `GET C/topics/TOPIC/export`, which also takes a `SearchQuery` with a `limit` of up to 100,000, and
- * returns the matches as a file. If records may be missing, the last line says `incomplete` and why.
+ * returns the matches as a file. If records may be missing, the last line says `incomplete` and why. With
+ * `trailer=true`, the line `{"exported":COUNT}` follows the file, so that a client can notice a response that was cut
+ * off.
  */
 export type ExportFormat = 'jsonl' | 'csv';
 
@@ -123,6 +131,8 @@ export interface SearchProgress {
    * records cannot see them yet.
    */
   readonly withheld?: number;
+  /** The number of offsets that were deleted while the search was running, or since its previous page. */
+  readonly deleted: number;
   /** The number of matches so far, including those that do not fit on the page or in the live view. */
   readonly matched: number;
   /**
@@ -170,7 +180,7 @@ export interface NewRecord {
 
 /**
  * Where a record was written. `POST C/topics/TOPIC/records/PARTITION/OFFSET/resend` with `{ to?: TOPIC }` produces an
- * exact copy of a record, and also returns this.
+ * exact copy of a record, and also returns this. A record that has a `transaction` also needs `uncommitted: true`.
  */
 export interface Produced {
   readonly topic: string;

@@ -122,11 +122,17 @@ export interface RebalanceProposal {
   readonly replicaMoves: number;
   readonly leaderMoves: number;
   readonly bytesToMove: number;
+  /** The topics with moves, those with the most first. */
+  readonly topics: readonly string[];
+  /** What the moves and the scores leave out, such as brokers that are down and partitions that cannot move. */
+  readonly warnings: readonly string[];
   /** Cruise Control's balancedness score, from 0 to 100. */
   readonly balance: BeforeAndAfter;
   readonly goals: readonly { readonly name: string; readonly status: string }[];
   readonly brokers: readonly {
     readonly id: number;
+    /** Set if the broker is not healthy. */
+    readonly fault?: 'is down' | 'has a failed disk' | undefined;
     readonly diskBytes: BeforeAndAfter;
     readonly replicas: BeforeAndAfter;
     readonly leaders: BeforeAndAfter;
@@ -138,11 +144,30 @@ export interface BeforeAndAfter {
   readonly after: number;
 }
 
-/** The response of `GET C/rebalance`. */
+/**
+ * The response of `GET C/rebalance`. `DELETE` on that path stops the running execution, and fails with 409 if its query
+ * has an `execution` that is not the ID of that one.
+ */
 export interface RebalanceProgress {
   readonly isRunning: boolean;
   readonly moves: number;
   readonly finishedMoves: number;
   readonly bytes: number;
   readonly movedBytes: number;
+  /** The running execution, or else the latest one. Cruise Control reports only a running one. */
+  readonly execution?: Execution | undefined;
+}
+
+/** A rebalance, or any other operation of the rebalancer, whoever has started it. */
+export interface Execution {
+  readonly id: string | undefined;
+  readonly state: 'running' | 'stopping' | 'succeeded' | 'stopped' | 'failed';
+  /** Such as `rebalance` or `remove-brokers`. Cruise Control does not report it. */
+  readonly operation?: string | undefined;
+  /** Why it was started, and by whom. */
+  readonly origin: string | undefined;
+  readonly startedMs?: number | undefined;
+  readonly failedMoves?: number | undefined;
+  /** The rebalancer's warnings, such as throttles that have stayed. */
+  readonly notes: readonly string[];
 }

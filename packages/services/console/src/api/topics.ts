@@ -24,6 +24,7 @@ export interface TopicRow extends Throughput {
   readonly partitionCount: number;
   readonly replicationFactor: number;
   readonly offlineCount: number;
+  /** Replicas that a reassignment is adding do not count. */
   readonly underReplicatedCount: number;
   /** The number of partitions that reject writes with acks=all, because too few replicas are in sync. */
   readonly underMinIsrCount: number | undefined;
@@ -63,6 +64,8 @@ export interface PartitionRow {
   readonly leader: number | null;
   readonly replicas: readonly number[];
   readonly inSyncReplicas: readonly number[];
+  /** The replicas that a reassignment is adding. Empty if the console could not find out. */
+  readonly addingReplicas: readonly number[];
   readonly startOffset: number | undefined;
   readonly endOffset: number | undefined;
   /** The local log start offset, with tiered storage. Earlier offsets are only in remote storage. */
@@ -73,6 +76,8 @@ export interface PartitionRow {
 export interface TopicChange {
   /** The configurations to set. A null value restores the default. */
   readonly configs?: Readonly<Record<string, string | null>> | undefined;
+  /** The values that the user has seen. The change fails with 409 if the topic has others now. */
+  readonly former?: Readonly<Record<string, string | null>> | undefined;
   readonly partitions?: number | undefined;
 }
 

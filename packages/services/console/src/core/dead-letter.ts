@@ -53,6 +53,7 @@ const CONVENTIONS: readonly Convention[] = [
 
 /** Skarab's streams set this header if the record was too large for the DLQ, which then lacks its value. */
 const OMITTED = '__streams.errors.omitted';
+const MAX_TOPIC_LENGTH = 249;
 const MAX_REASON_LENGTH = 160;
 
 interface Header {
@@ -70,6 +71,12 @@ export interface Origin {
 const utf8 = new TextDecoder();
 
 export const namesOrigin = (name: string): boolean => CONVENTIONS.some(({ topic }) => topic === name);
+
+/** Returns every topic in which the headers say that the record has been. */
+export const formerTopics = (headers: readonly Header[]): string[] =>
+  headers.flatMap(({ key, value }) =>
+    namesOrigin(key) && value !== null && value.length <= MAX_TOPIC_LENGTH ? utf8.decode(value) : [],
+  );
 
 function partitionIn(bytes: Uint8Array | null | undefined, { isBinary }: Convention): number | undefined {
   if (bytes == null) return undefined;

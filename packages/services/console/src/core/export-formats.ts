@@ -3,10 +3,17 @@ import type { ExportFormat, Field, ShownRecord } from '../api/records.ts';
 import { cellText, valuesAt } from './columns.ts';
 import { isStructured } from './fields.ts';
 
+export interface Layout {
+  /** The paths of the fields that get their own column. */
+  readonly columns: readonly string[];
+  /** Whether records may have a `transaction`. */
+  readonly isUncommitted: boolean;
+}
+
 export interface FileFormat {
   readonly contentType: string;
-  head(columns: readonly string[]): string;
-  line(record: ShownRecord, columns: readonly string[]): string;
+  head(layout: Layout): string;
+  line(record: ShownRecord, layout: Layout): string;
   /** The last line of a file that lacks records. */
   incomplete(reason: string): string;
 }
@@ -45,11 +52,19 @@ export const FILE_FORMATS: Readonly<Record<ExportFormat, FileFormat>> = {
   jsonl: {
     contentType: 'application/x-ndjson',
     head: () => '',
-    line(record, columns) {
-      const { partition, offset, timestamp, key, value } = record;
+    line(record, { columns }) {
+      const { partition, offset, timestamp, transaction, key, value } = record;
       const values = valuesAt(record, columns).map((one, index) => [columns[index], one]);
       const fields = columns.length === 0 ? undefined : Object.fromEntries(values);
-      const plain = { partition, offset, timestamp, keyFormat: key.format, valueFormat: value.format, fields };
+      const plain = {
+        partition,
+        offset,
+        timestamp,
+        transaction,
+        keyFormat: key.format,
+        valueFormat: value.format,
+        fields,
+      };
       return `${JSON.stringify(plain).slice(0, -1)},"key":${jsonOf(key)},"value":${jsonOf(value)},"headers":${headersOf(record)}}\n`;
     },
     incomplete: (reason) => `${JSON.stringify({ incomplete: reason })}\n`,
@@ -57,14 +72,14 @@ export const FILE_FORMATS: Readonly<Record<ExportFormat, FileFormat>> = {
   csv: {
     contentType: 'text/csv; charset=utf-8',
     // Excel needs the byte order mark to recognize UTF-8.
-    head: (columns) =>
-      `\ufeff${rowOf(['partition', 'offset', 'time', 'key', 'value', 'headers', ...FORMATS, ...columns])}`,
-    line(record, columns) {
-      const { partition, offset, timestamp, key, value } = record;
+    head: ({ columns, isUncommitted }) =>
+      `\ufeff${rowOf(['partition', 'offset', 'time', 'key', 'value', 'headers', ...FORMATS, ...columns, ...(isUncommitted ? ['transaction'] : [])])}`,
+    line(record, { columns, isUncommitted }) {
+      const { partition, offset, timestamp, transaction = null, key, value } = record;
       const cells = valuesAt(record, columns).map((one) => (one === null ? null : cellText(one)));
       const time = (timestamp >= 0 && new Date(timestamp).toJSON()) || String(timestamp);
       const content = [textOf(key), textOf(value), headersOf(record), key.format, value.format];
-      return rowOf([`${partition}`, `${offset}`, time, ...content, ...cells]);
+      return rowOf([`${partition}`, `${offset}`, time, ...content, ...cells, ...(isUncommitted ? [transaction] : [])]);
     },
     incomplete: (reason) => rowOf([`incomplete: ${reason.replace(/\s+/g, ' ')}`]),
   },

@@ -24,7 +24,7 @@ export function guessField(bytes: Buffer | null, parse: (text: string) => unknow
   if (bytes === null) return { format: 'null', text: '', size: 0 };
   const size = bytes.length;
   if (size > MAX_DECODED_SIZE)
-    return { format: 'hidden', text: MASK, size, note: 'It has more than 16 MiB, which the console does not decode.' };
+    return { format: 'oversized', text: '', size, note: 'It has more than 16 MiB, which the console does not decode.' };
   const text = isUtf8(bytes) ? bytes.toString() : undefined;
   if (text !== undefined && isJson(text, parse)) return { format: 'json', text, size };
   if (text !== undefined && !CONTROL.test(text)) return { format: 'text', text, size };

@@ -13,3 +13,11 @@ const DEFAULT_NAMES: readonly (readonly [RegExp, TopicOwner])[] = [
 /** Returns undefined for a topic of an application. */
 export const ownerOf = (topic: { readonly name: string; readonly isInternal: boolean }): TopicOwner | undefined =>
   topic.isInternal ? 'Kafka' : DEFAULT_NAMES.find(([pattern]) => pattern.test(topic.name))?.[1];
+
+/**
+ * Like `ownerOf`, but leaves out repartition topics. They hold no state, but records that are still to be processed.
+ */
+export function stateOwnerOf(name: string): TopicOwner | undefined {
+  const owner = ownerOf({ name, isInternal: false });
+  return owner === 'Streams' && name.endsWith('-repartition') ? undefined : owner;
+}

@@ -38,3 +38,24 @@ test('a stack trace keeps its frames, and the messages up to where they quote a 
     assert.match(masked, /^Error: status 400: \(?\*{3}\n {4}at send\nCaused by: timeout$/);
   }
 });
+
+test('any character but a letter or a digit separates words, in names, in rules and within strings', () => {
+  for (const sign of ':/@.#|+ -_$·')
+    for (const [rule, name] of [
+      ['email', `ns${sign}email`],
+      ['email', `email${sign}work`],
+      ['card_number', `card${sign}number`],
+      ['card-number', `card${sign}number`],
+    ] as const) {
+      const isMasked = testOf(`customers:${rule}`);
+      assert.ok(isMasked(name), `${rule} ${name}`);
+      assert.ok(mentionsMasked(`cut off: {"${name}": "secret`, isMasked), `${rule} ${name}`);
+    }
+});
+
+test('a rule for all fields below a name hides these, and no others', () => {
+  const json = '{"id":1,"card":{"number":2},"card.cvv":3}';
+  assert.equal(maskJson(json, testOf('customers:card.*')), '{"id":1,"card":"***","card.cvv":"***"}');
+  assert.equal(maskTrace('Error: no disk', testOf('customers:$.card.*.*')), 'Error: no disk');
+  for (const rule of ['*', '$.*', '*.*']) assert.ok(testOf(`customers:${rule}`)('id'), rule);
+});

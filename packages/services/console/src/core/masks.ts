@@ -17,13 +17,13 @@ const RULE = /^([\w.*-]+)\s*:\s*([\p{L}\p{N}_.*$@-]*[\p{L}\p{N}*]_*)$/u;
  * slow.
  */
 const MAX_NAME_LENGTH = 500;
-/** Matches a field name inside a string, as in `{"email":…}`, `Struct{email=…}`, `(email)=(…)` or `<email>`. */
-const NAME_IN_TEXT = /(?<![\p{L}\p{N}_.-])([\p{L}\p{N}_.-]+)\\*["')]?\s*[:=>]/gu;
+/** Matches a field name inside a string, as in `{"work email":…}`, `Struct{email=…}`, `(email)=(…)` or `<email>`. */
+const NAME_IN_TEXT = /(?<=")[^"\\]{1,200}(?=\\*"\s*:)|(?<![\p{L}\p{N}_.-])[\p{L}\p{N}_.-]+(?=\\*["')]?\s*[:=>])/gu;
 /** Splits a stack trace before each frame and each cause, so that a message of several lines stays whole. */
 const TRACE_PARTS = /(?=\n\s+at |\ncaused by\b)/i;
 
-/** The places between the words of a name such as `customerEmail`, `HTTPEmail`, `x-email` or `email2`. */
-const WORD_BREAK = /(?<=[\p{Ll}\p{N}])(?=\p{Lu})|(?<=\p{Lu})(?=\p{Lu}\p{Ll})|(?<=\p{L})(?=\p{N})|[\s-]/gu;
+/** The places between the words of a name such as `customerEmail`, `HTTPEmail`, `ns:email` or `email2`. */
+const WORD_BREAK = /(?<=[\p{Ll}\p{N}])(?=\p{Lu})|(?<=\p{Lu})(?=\p{Lu}\p{Ll})|(?<=\p{L})(?=\p{N})|[^\p{L}\p{N}]/gu;
 
 const escaped = (text: string): string => text.replace(/[.$]/g, '\\$&');
 
@@ -65,13 +65,21 @@ export class Masks {
 }
 
 /**
- * Returns the regular expression for a field name. Underscores are optional, because Protobuf's `card_number` is
- * `cardNumber` in JSON.
+ * Returns the regular expression for a field name. Underscores and hyphens are optional, because Protobuf's
+ * `card_number` is `cardNumber` in JSON.
  */
 const patternOf = (leaf: string): string =>
-  [...leaf.replaceAll('_', '').replace(/\*+/g, '*')]
+  [...leaf.replace(/[_-]/g, '').replace(/\*+/g, '*')]
     .map((sign) => (sign === '*' ? '.*' : `${escaped(sign)}_*`))
     .join('');
+
+/** Returns the last name of a path. `card.*` becomes `card*`, because its last name would mask every field. */
+const leafOf = (path: string): string =>
+  path
+    .replace(/^\$\./, '')
+    .replace(/(\.\*+)+$/, '*')
+    .split('.')
+    .at(-1)!;
 
 /**
  * Returns a predicate that says whether a field or header name is masked. It masks at least what the rules ask for, and
@@ -83,19 +91,19 @@ const patternOf = (leaf: string): string =>
  */
 export function maskTest(names: MaskedNames): (name: string) => boolean {
   if (names.size === 0) return () => false;
-  const leaves = [...names].map((name) => patternOf(name.slice(name.lastIndexOf('.') + 1)));
-  const pattern = new RegExp(`(^|[._])(${leaves.join('|')})($|[._])`, 'is');
+  const leaves = [...names].map((name) => patternOf(leafOf(name)));
+  const pattern = new RegExp(`(?<![\\p{L}\\p{N}])(${leaves.join('|')})(?![\\p{L}\\p{N}])`, 'isu');
   return (name) => name.length > MAX_NAME_LENGTH || pattern.test(name) || pattern.test(name.replace(WORD_BREAK, '_'));
 }
 
 /** Whether a string that is not valid JSON contains a masked field's name followed by `:` or `=`. */
 export const mentionsMasked = (text: string, isMasked: (name: string) => boolean): boolean =>
-  text.matchAll(NAME_IN_TEXT).some(([, name]) => isMasked(name!));
+  text.matchAll(NAME_IN_TEXT).some(([name]) => isMasked(name));
 
 /** Cuts each message of a stack trace that names a masked field, from where it may begin to quote a record. */
 export function maskTrace(trace: string, isMasked: (name: string) => boolean): string {
   const masked = (part: string): string => {
-    const found = part.matchAll(NAME_IN_TEXT).find(([, name]) => isMasked(name!));
+    const found = part.matchAll(NAME_IN_TEXT).find(([name]) => isMasked(name));
     return found === undefined ? part : part.slice(0, found.index).replace(/[{<[].*/s, '') + MASK;
   };
   return trace.split(TRACE_PARTS).map(masked).join('');

@@ -3,6 +3,9 @@
  * `?? 0` or a filter cannot turn it into "healthy". The compiler makes each rule say what it does with it.
  */
 
+/** The code of a lag that is unknown because the group's offset lies beyond the end of the log. */
+export const BEYOND_END = 'OFFSET_OUT_OF_RANGE';
+
 export class Unknown {
   /** Why the value is not known, as the end of a sentence. */
   readonly reason: string;

@@ -2,6 +2,7 @@
  * Pagination of record searches: merges the matches of several partitions into one page, and tracks where the next page
  * starts.
  */
+import type { Uuid } from '@skarab/base';
 import type { ShownRecord } from '../api/records.ts';
 
 type Placed = Pick<ShownRecord, 'partition' | 'offset' | 'timestamp'>;
@@ -41,6 +42,8 @@ export function nextCursor(previous: Cursor, page: readonly Placed[]): string {
 
 /** A range of offsets in one partition. `from` is inclusive, and `to` is exclusive. */
 export interface Range {
+  /** The read fails if the topic has another ID. */
+  readonly topicId?: Uuid | undefined;
   readonly partition: number;
   readonly from: number;
   readonly to: number;
@@ -61,7 +64,8 @@ const MAX_WINDOW = 65_536;
  * Splits a range into windows, newest first, because a log can only be read forwards. The windows grow, so that a
  * search with rare matches needs few fetches.
  */
-export function* windowsBackwards({ partition, from, to }: Range, firstLength: number): Generator<Range> {
+export function* windowsBackwards(range: Range, firstLength: number): Generator<Range> {
+  const { from, to } = range;
   for (let [end, length] = [to, firstLength]; end > from; end -= length, length = Math.min(4 * length, MAX_WINDOW))
-    yield { partition, from: Math.max(from, end - length), to: end };
+    yield { ...range, from: Math.max(from, end - length), to: end };
 }

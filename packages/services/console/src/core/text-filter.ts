@@ -4,7 +4,7 @@
  */
 import { Buffer } from 'node:buffer';
 import type { Field, ShownRecord } from '../api/records.ts';
-import { isStructured } from './fields.ts';
+import { isStructured, MAX_DECODED_SIZE } from './fields.ts';
 import { compactTokens, indentedTokens, SHOWN_LENGTH, unescaped } from './json-text.ts';
 
 /** The characters that the layout of JSON may add or move, or that a short escape other than `\/` stands for. */
@@ -36,6 +36,11 @@ export class TextFilter {
     if (this.#words.every((word) => bytes.includes(word)) || this.#byteRuns.some((run) => bytes.includes(run)))
       return true;
     return bytes.includes(BACKSLASH) && (bytes.includes('\\u') || bytes.includes('\\/'));
+  }
+
+  /** Searches a field that is too large to decode, in its stored form only. Masks do not apply. */
+  matchesOversized(bytes: Buffer | null): boolean {
+    return bytes !== null && bytes.length > MAX_DECODED_SIZE && bytes.includes(this.#text);
   }
 
   matchesName(name: string): boolean {

@@ -5,13 +5,11 @@ import { buildCheckResult, unknownFinding } from '../core/health/findings.ts';
 import { isOffline, isUnderReplicated, MIN_ISR, partitionFindings } from '../core/health/partition-rules.ts';
 import { counted } from '../core/health/wording.ts';
 import { ownerOf } from '../core/internal-topics.ts';
-import { ifKnown, type Reading, Unknown } from '../core/reading.ts';
+import { type Reading, Unknown } from '../core/reading.ts';
 import type { ClusterView } from '../host/cluster-view.ts';
-import { read, readEach } from '../host/console-error.ts';
+import { readEach } from '../host/console-error.ts';
+import { readReassignments } from '../host/readings.ts';
 import { allTopics } from '../host/survey.ts';
-
-/** Reassignments only soften a warning, so the check does not wait long for the controller. */
-const REASSIGNMENTS_MS = 2000;
 
 export async function checkPartitions(view: ClusterView): Promise<CheckResult> {
   const { admin } = view;
@@ -20,26 +18,28 @@ export async function checkPartitions(view: ClusterView): Promise<CheckResult> {
   const queries = lacking.map(({ name }) => ({ type: 'TOPIC' as const, name, configs: [MIN_ISR] }));
   const [configs, moves] = await Promise.all([
     readEach(admin.describeConfigs(queries), ({ type, name }) => `${type} ${name}`),
-    lacking.length === 0 ? [] : read(admin.listPartitionReassignments(undefined, { timeoutMs: REASSIGNMENTS_MS })),
+    readReassignments(view),
   ]);
 
-  const added = new Map(ifKnown(moves)?.map((move) => [nameOf(move), move.addingReplicas]));
   const minIsrOf = (name: string): Reading<number> => {
     const found = configs(`TOPIC ${name}`);
     if (found instanceof Unknown) return found;
     return Number(found.configs.find((one) => one.name === MIN_ISR)?.value) || new Unknown('Kafka does not report it');
   };
 
+  const moving = new Set(moves.keys().map((name) => name.slice(0, name.lastIndexOf('-'))));
   // The topics of applications come first, because their names tell the user who is affected.
   const findings = described
-    .filter(({ partitions }) => partitions.some((one) => isOffline(one) || isUnderReplicated(one)))
+    .filter(
+      ({ name, partitions }) => moving.has(name) || partitions.some((one) => isOffline(one) || isUnderReplicated(one)),
+    )
     .sort((a, b) => Number(ownerOf(a) !== undefined) - Number(ownerOf(b) !== undefined))
     .flatMap(({ name, partitions }) =>
       partitionFindings({
         name,
         partitions,
         minIsr: () => minIsrOf(name),
-        addedReplicas: (partition) => added.get(nameOf({ topic: name, partition })) ?? [],
+        addedReplicas: (partition) => moves.get(nameOf({ topic: name, partition })),
       }),
     );
   for (const [name, why] of undescribed)

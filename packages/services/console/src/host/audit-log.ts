@@ -2,6 +2,7 @@
 import { appendFile } from 'node:fs/promises';
 import { ConfigError } from '@skarab/base';
 import { checkOwnership } from '@skarab/base/private-directory';
+import { HttpError } from '@skarab/http';
 import type { ServiceContext } from '@skarab/service';
 import { ConsoleError } from './console-error.ts';
 
@@ -19,6 +20,10 @@ export interface AuditEvent {
    */
   readonly details?: unknown;
 }
+
+/** Only the code of an error is logged, because its message could quote a record or a secret. */
+const codeOf = (error: unknown): string =>
+  error instanceof HttpError ? `HTTP ${error.status}` : ((error as { code?: string }).code ?? 'UNEXPECTED');
 
 export class AuditLog {
   readonly #file: string | undefined;
@@ -48,6 +53,11 @@ export class AuditLog {
     return this.#write(action, outcome).catch(() => {});
   }
 
+  /** Like `note`, for an action that has thrown `error`. */
+  noteFailure(action: AuditEvent, error: unknown): Promise<void> {
+    return this.#write(action, 'failed', codeOf(error)).catch(() => {});
+  }
+
   /**
    * Runs the change `make`, and writes two audit entries: the attempt before the change, and the result after it.
    *
@@ -62,15 +72,12 @@ export class AuditLog {
         'Check audit.log.file and its disk.',
       );
     });
-    const note = (outcome: string, error?: string) => this.#write(change, outcome, error).catch(() => {});
     try {
       const result = await make();
-      await note('succeeded');
+      await this.note(change);
       return result;
     } catch (error) {
-      // A message could quote a record or a secret.
-      const code = error instanceof ConsoleError ? `HTTP ${error.status}` : (error as { code?: string }).code;
-      await note('failed', code ?? 'UNEXPECTED');
+      await this.noteFailure(change, error);
       throw error;
     }
   }

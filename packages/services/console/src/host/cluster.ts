@@ -94,8 +94,10 @@ export class Cluster {
    * offsets.
    *
    * @throws HttpError 503 if too many users are logged in.
+   * @throws HttpError 403, 503 if the caller's delegation token cannot be created.
    */
-  viewOf(caller: Caller): ClusterView {
+  async viewOf(caller: Caller): Promise<ClusterView> {
+    await this.#callers.prepare(caller);
     const client = this.#callers.of(this.options.userMechanism === 'NONE' ? ANONYMOUS_CALLER : caller);
     const { view, sampler } = this.#views.get(client) ?? this.#addView(client);
     sampler.keepGoing();

@@ -29,6 +29,9 @@ const KAFKA_CODES: readonly (readonly [RegExp, number, string?])[] = [
   [/ALREADY_EXISTS/, 409, 'Choose another name.'],
 ];
 
+/** JVM Kafka's refusals contain a dump of the request and its session. */
+const messageOf = ({ message }: KafkaError): string => message.replace(/Request Request\(.*\) needs/s, 'This needs');
+
 /**
  * Converts a Kafka or registry error into a `ConsoleError` that the user may see. Any other error is returned
  * unchanged.
@@ -40,7 +43,7 @@ export function toConsoleError(error: unknown): unknown {
       ? new ConsoleError(error.status, error.message)
       : new ConsoleError(502, error.message, 'Check that the registry runs, and schema.registry.url of the console.');
   const [, status, advice] = KAFKA_CODES.find(([pattern]) => pattern.test(error.code)) ?? [];
-  if (status !== undefined) return new ConsoleError(status, error.message, advice);
+  if (status !== undefined) return new ConsoleError(status, messageOf(error), advice);
   if (error.retriable)
     return new ConsoleError(503, error.message, 'Check that the brokers run and that the console reaches them.');
   return new ConsoleError(400, error.message);
@@ -80,7 +83,7 @@ const NO_RESULT = new Unknown('Kafka has returned no result');
 /** @throws `error` unless it comes from Kafka. Rejected credentials also fail the whole request. */
 function toUnknown(error: unknown): Unknown {
   if (!(error instanceof KafkaError) || error.code === 'AUTHENTICATION') throw error;
-  return new Unknown(error.message, error.code);
+  return new Unknown(messageOf(error), error.code);
 }
 
 /** Like `unlessKafkaError`, but keeps the reason. */

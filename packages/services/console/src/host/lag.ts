@@ -4,18 +4,20 @@ import type { GroupListing, TopicDescription, TopicPartition } from '@skarab/cli
 import { nameOf } from '@skarab/client/internal';
 import { advanceGroup, finderOf, type GroupTrack, hasMembers, isRebalancing } from '../core/history/group-track.ts';
 import { advance, ageOf, type Position, type PositionTrack } from '../core/history/position-track.ts';
-import { ifKnown, type Reading, type Readings, Unknown } from '../core/reading.ts';
+import { BEYOND_END, ifKnown, type Reading, type Readings, Unknown } from '../core/reading.ts';
 import type { ClusterView } from './cluster-view.ts';
 import {
   type Commit,
   type Description,
   isConsuming,
+  kindOf,
   readCommits,
   readDescriptions,
   readStartsAtEnd,
 } from './groups.ts';
 import { readEnds, readOffsets, readTopics } from './readings.ts';
 import { lookUpHeads } from './record-ages.ts';
+import { readUntracked } from './untracked.ts';
 
 export interface GroupFacts {
   readonly listing: GroupListing;
@@ -90,6 +92,14 @@ function placesOf(group: GroupFacts, { topics }: Logs): readonly Place[] {
   return [...places.values()];
 }
 
+/** Returns the places from which to tell what a group has overlooked, or none if that cannot be told. */
+function trackedBy(group: GroupFacts, places: readonly Place[]): readonly Place[] {
+  const { listing, description } = group;
+  if (kindOf(listing) === 'share' || (hasMembers(listing.state) && !ifKnown(description))) return [];
+  const abandoned = abandonedBy(group);
+  return abandoned?.length ? places.filter(({ topic }) => !abandoned.includes(topic)) : places;
+}
+
 /** Returns null for a partition that does not exist. */
 function positionAt(place: Place, { topics, ends, timeMs }: Logs, starts: Readings<number>): Reading<Position> | null {
   const { topic, partition, offset: committed, lag: reportedLag, owner } = place;
@@ -104,7 +114,10 @@ function positionAt(place: Place, { topics, ends, timeMs }: Logs, starts: Readin
   if (endOffset instanceof Unknown) return endOffset;
   if (offset instanceof Unknown) return offset;
   if (committed !== undefined && committed > endOffset)
-    return new Unknown(`its offset ${committed} lies beyond the end of ${name}, so the log may have lost records`);
+    return new Unknown(
+      `its offset ${committed} lies beyond the end of ${name}, so the log may have lost records`,
+      BEYOND_END,
+    );
   return { topic, partition, topicId: description.topicId, committed, offset, endOffset, reportedLag, owner, timeMs };
 }
 
@@ -162,8 +175,10 @@ export async function trackGroups(
   const { clock, history } = view;
   const places = groups.map((group) => placesOf(group, logs));
   const uncommitted = groups.filter((_, index) => places[index]!.some(({ offset }) => offset === undefined));
-  const [startsOf, startsAtEnd] = await Promise.all([
+  const tracked = groups.map((group, index) => trackedBy(group, places[index]!));
+  const [startsOf, untracked, startsAtEnd] = await Promise.all([
     readStarts(view, groups, places, logs),
+    readUntracked(view, tracked, logs.topics, logs.ends),
     readStartsAtEnd(
       view,
       uncommitted.map(({ listing }) => listing),
@@ -197,6 +212,15 @@ export async function trackGroups(
     const last = before.get(groupId);
     const earlier = finderOf(last);
     const positions = tracks.map((one) => (heads.has(one) ? advance(earlier(one), one, heads.get(one)) : one));
-    return advanceGroup(last, { groupId, state, epoch, timeMs: logs.timeMs, positions, abandoned, gap });
+    return advanceGroup(last, {
+      groupId,
+      state,
+      epoch,
+      timeMs: logs.timeMs,
+      positions,
+      abandoned,
+      untracked: untracked[index],
+      gap,
+    });
   });
 }

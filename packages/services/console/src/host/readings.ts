@@ -5,7 +5,10 @@ import { brokerCause } from '../core/health/findings.ts';
 import { missingBrokers } from '../core/health/partition-rules.ts';
 import { type Readings, Unknown } from '../core/reading.ts';
 import { type ClusterView, onlinePartitions } from './cluster-view.ts';
-import { readEach } from './console-error.ts';
+import { readEach, unlessKafkaError } from './console-error.ts';
+
+/** A reassignment is only a notice, so the console does not wait long for the controller. */
+const REASSIGNMENTS_MS = 2000;
 
 export const readTopics = (view: ClusterView, names: Iterable<string>): Promise<Readings<TopicDescription>> =>
   readEach(view.admin.describeTopics([...new Set(names)]), ({ name }) => name);
@@ -43,4 +46,16 @@ export async function readEnds(
         failed.set(name, new Unknown(end.reason, end.code, [brokerCause(one.leader)]));
     }
   return (name) => failed.get(name) ?? ends(name);
+}
+
+/** Resolves with the replicas that each known reassignment is adding, by `TOPIC-PARTITION`. */
+export function readReassignments(view: ClusterView): Promise<ReadonlyMap<string, readonly number[]>> {
+  const list = async () =>
+    (await view.hasPermission('DESCRIBE'))
+      ? view.admin.listPartitionReassignments(undefined, { timeoutMs: REASSIGNMENTS_MS })
+      : [];
+  return view.cached('reassignments', async () => {
+    const moves = await unlessKafkaError(list());
+    return new Map(moves?.map((move) => [nameOf(move), move.addingReplicas]));
+  });
 }

@@ -6,6 +6,7 @@ import type { Logout, Session } from '../api/common.ts';
 import { ConsoleError } from '../host/console-error.ts';
 import { type Api, typed } from '../routes/api.ts';
 import { OidcLogin } from './oidc-login.ts';
+import { NotAdmittedError } from './oidc-users.ts';
 import { PasswordLogin } from './password-login.ts';
 import { cookieOf, type Login, type User } from './sessions.ts';
 
@@ -37,8 +38,9 @@ async function audited<Result extends Login>(
 ): Promise<Result> {
   const entry = { user: claimed, address: request.network, action: 'Logs in', target: {} };
   const login = await attempt.catch(async (error: unknown) => {
+    const user = error instanceof NotAdmittedError ? error.user : claimed;
     if (error instanceof ConsoleError && (error.status === 403 || (error.status === 401 && claimed !== '')))
-      await dependencies.audit.note({ ...entry, details: error.message }, 'failed');
+      await dependencies.audit.note({ ...entry, user, details: error.message }, 'failed');
     throw error;
   });
   await dependencies.audit.note({ ...entry, user: login.user });

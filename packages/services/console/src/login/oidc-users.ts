@@ -26,6 +26,15 @@ export function needsUserInfo(
   return names.some((name) => claimAt(claims, name) === undefined);
 }
 
+export class NotAdmittedError extends ConsoleError {
+  readonly user: string;
+
+  constructor(user: string) {
+    super(403, `${user} may not use this console.`, 'Ask its administrators; see oidc.allowed.*.');
+    this.user = user;
+  }
+}
+
 export interface OidcUser {
   readonly name: string;
   /** Whether the user is in none of `oidc.write.groups`, and so may change nothing. */
@@ -36,7 +45,7 @@ export interface OidcUser {
  * Returns the user whom the claims describe.
  *
  * @throws ConsoleError 401 if the name claim is missing or unverified.
- * @throws ConsoleError 403 if the allowlists do not admit the user.
+ * @throws NotAdmittedError if the allowlists do not admit the user.
  */
 export function authorizeUser(claims: Claims, rules: Rules): OidcUser {
   const { oidcUserClaim: claim, oidcUsers, oidcGroups, oidcWriteGroups, oidcGroupsClaim, oidcDomains } = rules;
@@ -59,5 +68,5 @@ export function authorizeUser(claims: Claims, rules: Rules): OidcUser {
     passes(oidcGroups) &&
     (oidcDomains.length === 0 || oidcDomains.some((one) => one.toLowerCase() === domain?.toLowerCase()));
   if (isAllowed) return { name: user, isViewer: !passes(oidcWriteGroups) };
-  throw new ConsoleError(403, `${user} may not use this console.`, 'Ask its administrators; see oidc.allowed.*.');
+  throw new NotAdmittedError(user);
 }

@@ -5,6 +5,7 @@
 import { Buffer } from 'node:buffer';
 import type { Caller, HttpRequest } from '@skarab/http';
 import type { ServiceContext } from '@skarab/service';
+import type { AuditLog } from '../host/audit-log.ts';
 
 const COOKIE = 'skarab-session';
 const MAX_SESSIONS = 10_000;
@@ -42,10 +43,12 @@ interface Settings {
 export class Sessions {
   readonly #settings: Settings;
   readonly #context: ServiceContext;
+  readonly #audit: AuditLog;
   /** The sessions by ID, oldest first. */
   readonly #sessions = new Map<string, { readonly login: Login; readonly endMs: number }>();
 
-  constructor(settings: Settings, context: ServiceContext) {
+  constructor(settings: Settings, context: ServiceContext, audit: AuditLog) {
+    this.#audit = audit;
     this.#settings = settings;
     this.#context = context;
   }
@@ -67,8 +70,19 @@ export class Sessions {
   async callerOf(request: HttpRequest): Promise<User | undefined> {
     const id = cookieOf(request, COOKIE) ?? '';
     const session = this.#sessions.get(id);
-    const caller = session && session.endMs > this.#context.clock.nowMs() ? await session.login.caller() : undefined;
-    if (caller === undefined) this.#sessions.delete(id);
+    if (session === undefined) return undefined;
+    const hasExpired = session.endMs <= this.#context.clock.nowMs();
+    const caller = hasExpired ? undefined : await session.login.caller();
+    if (caller === undefined && this.#sessions.delete(id)) {
+      const details = hasExpired ? 'The session has expired.' : 'The login is no longer accepted.';
+      await this.#audit.note({
+        user: session.login.user,
+        address: request.network,
+        action: 'Is logged out',
+        target: {},
+        details,
+      });
+    }
     return caller;
   }
 

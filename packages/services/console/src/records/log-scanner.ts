@@ -20,6 +20,8 @@ export interface Step {
    * records. So a range ends even if its last offset has no record.
    */
   readonly passed: number;
+  /** How many of these offsets were deleted before they could be read. */
+  readonly deleted: number;
 }
 
 interface Reading {
@@ -68,9 +70,13 @@ export class LogScanner implements AsyncDisposable {
    * @throws KafkaError
    * @throws the signal's abort reason.
    */
-  async *read(topic: string, { partition, from, to }: Range, stepLength = RECORDS_PER_STEP): AsyncGenerator<Step> {
+  async *read(
+    topic: string,
+    { topicId, partition, from, to }: Range,
+    stepLength = RECORDS_PER_STEP,
+  ): AsyncGenerator<Step> {
     if (from >= to) return;
-    const assigned = this.#reader.seek({ topic, partition }, from);
+    const assigned = this.#reader.seek({ topic, partition }, from, topicId);
     const reading: Reading = {};
     this.#readings.set(assigned, reading);
 
@@ -79,13 +85,18 @@ export class LogScanner implements AsyncDisposable {
         while (this.#slice.isOver) await this.#nextTurn();
         this.signal.throwIfAborted();
         if (reading.error !== undefined) throw reading.error;
-        if (reading.isOutOfRange) await this.#skipDeleted(assigned, reading, position);
+        let start = position;
+        if (reading.isOutOfRange) start = await this.#skipDeleted(assigned, reading, position);
         else if (!assigned.hasRecords) await this.#wait(assigned, reading, to);
         const records = assigned.takeFinished(stepLength) as readonly ConsumerRecord[];
         const next = Math.min(to, assigned.position?.offset ?? position);
         if (next === position) continue;
         this.#reader.schedule();
-        yield { records: next < to ? records : records.filter(({ offset }) => offset < to), passed: next - position };
+        yield {
+          records: next < to ? records : records.filter(({ offset }) => offset < to),
+          passed: next - position,
+          deleted: Math.min(to, start) - position,
+        };
         position = next;
       }
     } finally {
@@ -107,11 +118,13 @@ export class LogScanner implements AsyncDisposable {
     return this.#turn;
   }
 
-  async #skipDeleted(assigned: AssignedPartition, reading: Reading, position: number): Promise<void> {
+  /** Resolves with the start of the log, at which reading continues. */
+  async #skipDeleted(assigned: AssignedPartition, reading: Reading, position: number): Promise<number> {
     const [start = 0] = await this.#reader.offsetsAt('earliest', [assigned], { signal: this.signal });
     if (start <= position) throw new KafkaError('OFFSET_NOT_FOUND', `${nameOf(assigned)} has no offset ${position}`);
     reading.isOutOfRange = false;
-    this.#reader.seek(assigned, start);
+    this.#reader.seek(assigned, start, assigned.topicId);
+    return start;
   }
 
   async #wait(assigned: AssignedPartition, reading: Reading, to: number): Promise<void> {

@@ -1,4 +1,5 @@
 /** Finds the offsets that a search, an export or a redrive has to read. */
+import { ZERO_UUID } from '@skarab/base';
 import type { OffsetSpec, TopicDescription } from '@skarab/client';
 import type { UnreadPartition } from '../api/records.ts';
 import type { Range } from '../core/record-page.ts';
@@ -52,7 +53,7 @@ export async function describeAuthorized(
  */
 export async function listRanges(
   view: ClusterView,
-  { name: topic, partitions }: TopicDescription,
+  { name: topic, topicId: id, partitions }: TopicDescription,
   start: OffsetSpec,
   isCommitted: boolean,
 ): Promise<Ranges> {
@@ -69,10 +70,12 @@ export async function listRanges(
   // two requests would seem to be withheld.
   const ends = isCommitted ? await list([...highs.keys()], 'latest', true) : highs;
 
+  // Old brokers have no topic IDs.
+  const topicId = id === ZERO_UUID ? undefined : id;
   const [ranges, unread] = [[] as Range[], [] as UnreadPartition[]];
   for (const { partition, leader } of partitions) {
     const [from, to] = [starts.get(partition), ends.get(partition)];
-    if (from !== undefined && to !== undefined) ranges.push({ partition, from: from < 0 ? to : from, to });
+    if (from !== undefined && to !== undefined) ranges.push({ topicId, partition, from: from < 0 ? to : from, to });
     else unread.push({ partition, reason: leader === null ? 'it has no leader' : 'its leader reports no offsets' });
   }
   if (ranges.length === 0)

@@ -14,7 +14,10 @@ export interface Filters {
   readonly period: readonly [number, number];
 }
 
-type Counts = Pick<SearchProgress, 'scanned' | 'matched' | 'failed' | 'firstFailure' | 'undecoded' | 'firstUndecoded'>;
+type Counts = Pick<
+  SearchProgress,
+  'scanned' | 'deleted' | 'matched' | 'failed' | 'firstFailure' | 'undecoded' | 'firstUndecoded'
+>;
 
 /** The batch size for CEL is large because waking a worker thread costs as much as filtering dozens of records. */
 const RECORDS_PER_BATCH = 1000;
@@ -22,6 +25,7 @@ const RECORDS_PER_BATCH = 1000;
 export class RecordMatcher {
   readonly counts: { -readonly [Name in keyof Counts]: Counts[Name] } = {
     scanned: 0,
+    deleted: 0,
     matched: 0,
     failed: 0,
     firstFailure: undefined,
@@ -43,7 +47,7 @@ export class RecordMatcher {
    * Code path: console-search, step 4 — drops the records that lack the search string, and passes the others to the CEL
    * filter.
    */
-  async matchesIn({ records, passed }: Step, signal: AbortSignal): Promise<readonly ConsumerRecord[]> {
+  async matchesIn({ records, passed, deleted }: Step, signal: AbortSignal): Promise<readonly ConsumerRecord[]> {
     const { text, cel, period } = this.#filters;
     const candidates: ConsumerRecord[] = [];
     const inputs: FilterRecord[] = [];
@@ -52,7 +56,7 @@ export class RecordMatcher {
       if (record.timestamp < period[0] || record.timestamp > period[1]) continue;
       if (text !== undefined && !this.#mayMatch(record, text)) continue;
       const shown = text && (await this.#decode(record));
-      if (shown !== undefined && !text!.matches(shown)) continue;
+      if (shown !== undefined && !text!.matches(shown) && !this.#matchesOversized(record, text!)) continue;
       if (cel !== undefined) inputs.push(shown ?? this.#decoder.undecoded(record) ?? (await this.#decode(record)));
       candidates.push(record);
     }
@@ -60,6 +64,7 @@ export class RecordMatcher {
     const results = cel === undefined ? [] : await cel.evaluateAll(inputs, signal);
     const matches = candidates.filter((_, index) => this.#accepts(results[index] ?? true));
     this.counts.scanned += passed;
+    this.counts.deleted += deleted;
     this.counts.matched += matches.length;
     return matches;
   }
@@ -71,6 +76,11 @@ export class RecordMatcher {
       text.mayMatch(record.keyBytes) ||
       record.headers.some(({ key, value }) => text.matchesName(key) || text.mayMatch(value))
     );
+  }
+
+  #matchesOversized(record: ConsumerRecord, text: TextFilter): boolean {
+    const fields = [record.keyBytes, record.valueBytes, ...record.headers.map(({ value }) => value)];
+    return fields.some((bytes) => text.matchesOversized(bytes)) && !this.#decoder.hidesParts(record);
   }
 
   async #decode(record: ConsumerRecord): Promise<ShownRecord> {

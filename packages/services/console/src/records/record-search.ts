@@ -6,18 +6,22 @@ import { ConcurrencyLimit, KafkaError } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
 import type { SearchProgress, ShownRecord, UnreadPartition } from '../api/records.ts';
 import { cellText, valuesAt } from '../core/columns.ts';
+import type { Layout } from '../core/export-formats.ts';
 import { type Cursor, mergeByTimestamp, nextCursor, type Range, windowsBackwards } from '../core/record-page.ts';
 import type { LogScanner } from './log-scanner.ts';
 import type { Ranges } from './ranges.ts';
 import { type RecordDecoder, toSearchResult } from './record-decoder.ts';
 import { type Filters, RecordMatcher } from './record-matcher.ts';
+import type { TransactionMarks } from './transaction-marks.ts';
 
-export interface SearchPlan extends Ranges, Filters {
+export interface SearchPlan extends Ranges, Filters, Layout {
   readonly topic: string;
   readonly direction: 'backwards' | 'forwards' | 'live';
+  readonly topicId: string;
   readonly cursor: Cursor;
+  /** The number of offsets after the cursor that have been deleted since the previous page. */
+  readonly deleted: number;
   readonly limit: number;
-  readonly columns: readonly string[];
 }
 
 const withCells = (record: ShownRecord, columns: readonly string[]): ShownRecord =>
@@ -43,19 +47,23 @@ export class RecordSearch {
   /** The newest matches of a live view. They are decoded only when they are sent to the browser. */
   #newest: ConsumerRecord[] = [];
   #hasChanged = true;
+  #marks: TransactionMarks | undefined;
 
   constructor(plan: SearchPlan, decoder: RecordDecoder) {
     this.#plan = plan;
     this.#decoder = decoder;
     this.#matcher = new RecordMatcher(plan, decoder);
+    this.#matcher.counts.deleted = plan.deleted;
   }
 
   /**
-   * Runs the search until it is complete. A partition that fails is reported, and the others are still searched.
+   * Runs the search until it is complete. A partition that fails is reported, and the others are still searched. An
+   * uncommitted search needs `marks`.
    *
    * @throws the errors of the CEL filter, and of the scanner if all partitions fail.
    */
-  async run(scanner: LogScanner): Promise<void> {
+  async run(scanner: LogScanner, marks: TransactionMarks | undefined): Promise<void> {
+    this.#marks = marks;
     const { ranges, direction } = this.#plan;
     const limit = new ConcurrencyLimit(PARTITIONS_AT_ONCE);
     const search = (range: Range) =>
@@ -67,7 +75,7 @@ export class RecordSearch {
           this.#failed.push({ partition: range.partition, reason: error.message });
         }),
       ),
-    );
+    ).finally(() => this.#newest.splice(0));
   }
 
   /**
@@ -79,7 +87,7 @@ export class RecordSearch {
     const type = hasEnded ? 'end' : 'progress';
     const unread = [...this.#plan.unread, ...this.#failed];
     if (direction === 'live') {
-      const records = await Promise.all(this.#newest.splice(0).map((record) => this.#show(record)));
+      const records = await this.#show(this.#newest.splice(0));
       return { type, records, total: undefined, unread, ...this.#matcher.counts };
     }
 
@@ -102,7 +110,7 @@ export class RecordSearch {
       withheld,
       unread,
       ...this.#matcher.counts,
-      cursor: mayHaveMore ? nextCursor(cursor, page) : undefined,
+      cursor: mayHaveMore ? `${nextCursor(cursor, page)}@${this.#plan.topicId}` : undefined,
     };
   }
 
@@ -128,7 +136,7 @@ export class RecordSearch {
           const kept = isBackwards
             ? matches.slice(newerCount - limit).reverse()
             : matches.slice(0, limit - found.length);
-          const shown = await Promise.all(kept.map((record) => this.#show(record)));
+          const shown = await this.#show(kept);
           found.splice(isBackwards ? newerCount : found.length, 0, ...shown);
           found.splice(limit);
           this.#hasChanged ||= shown.length > 0;
@@ -150,7 +158,12 @@ export class RecordSearch {
     return mergeByTimestamp(a, b, this.#plan.direction === 'backwards', this.#plan.limit);
   }
 
-  async #show(record: ConsumerRecord): Promise<ShownRecord> {
-    return toSearchResult(withCells(await this.#decoder.decode(record), this.#plan.columns));
+  async #show(records: readonly ConsumerRecord[]): Promise<ShownRecord[]> {
+    const marks = await this.#marks?.of(records);
+    const show = async (record: ConsumerRecord): Promise<ShownRecord> => ({
+      ...toSearchResult(withCells(await this.#decoder.decode(record), this.#plan.columns)),
+      transaction: marks?.get(record),
+    });
+    return Promise.all(records.map(show));
   }
 }

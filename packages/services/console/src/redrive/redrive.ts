@@ -12,7 +12,8 @@ import { KafkaError, reasonInvalidTopicName } from '@skarab/base';
 import type { ConsumerRecord, TopicDescription } from '@skarab/client';
 import { nameOf } from '@skarab/client/internal';
 import type { RedriveProgress, RedriveRequest } from '../api/redrive.ts';
-import { isIncomplete, lacksCopy, originalHeaders, originOf, reasonOf } from '../core/dead-letter.ts';
+import { formerTopics, isIncomplete, lacksCopy, originalHeaders, originOf, reasonOf } from '../core/dead-letter.ts';
+import { stateOwnerOf } from '../core/internal-topics.ts';
 import type { Masks } from '../core/masks.ts';
 import { parseCursor, type Range } from '../core/record-page.ts';
 import type { ClusterView } from '../host/cluster-view.ts';
@@ -117,12 +118,17 @@ export class Redrive {
   }
 
   /** Narrows a partition's range to the selection. */
-  #selected({ partition, from, to }: Range): Range {
+  #selected({ topicId, partition, from, to }: Range): Range {
     const { until, records } = this.#request;
     const end = until === undefined ? to : Math.min(to, parseCursor(until).get(partition) ?? 0);
-    if (records === undefined) return { partition, from, to: end };
+    if (records === undefined) return { topicId, partition, from, to: end };
     const offsets = records.flatMap((place) => (place.startsWith(`${partition}-`) ? Number(place.split('-')[1]) : []));
-    return { partition, from: Math.max(from, Math.min(...offsets)), to: Math.min(end, Math.max(...offsets) + 1) };
+    return {
+      topicId,
+      partition,
+      from: Math.max(from, Math.min(...offsets)),
+      to: Math.min(end, Math.max(...offsets) + 1),
+    };
   }
 
   async *#letters(scanner: LogScanner, ledger: Ledger): AsyncGenerator<Letter[]> {
@@ -155,6 +161,9 @@ export class Redrive {
     if (isIncomplete(record.headers)) return 'It was too large for the DLQ, which has only a part of it.';
     if (lacksCopy(record)) return 'It has no copy of the key and value. Open its original, and send that again.';
     if (to === undefined || reasonInvalidTopicName(to) !== null) return 'Its headers name no topic. Choose one.';
+    const owner = this.#request.to === undefined ? stateOwnerOf(to) : undefined;
+    if (owner !== undefined)
+      return `Its headers name ${to}, which by its name is internal to ${owner}. Choose a topic.`;
     if (!this.#targets.has(to)) {
       if (this.#targets.size >= MAX_TARGETS) return `The records name more than ${MAX_TARGETS} topics. Choose one.`;
       this.#targets.set(to, await this.#describe(to).catch(reasonForTarget));
@@ -162,6 +171,9 @@ export class Redrive {
 
     const target = this.#targets.get(to)!;
     if (typeof target === 'string') return target;
+    // The copy loses the headers by which the masks of these topics apply to it.
+    const masked = formerTopics(record.headers).find((topic) => !this.#source.masks.allowsCopy(topic, to));
+    if (masked !== undefined) return `The topic ${to} would show fields that ${masked} masks.`;
     const home = target.partitions.find(({ partition }) => to === origin?.topic && partition === origin.partition);
     if (home?.leader === null) return `Partition ${home.partition} of ${to} has no leader.`;
     return { record, copy: copyOf(record, to, home?.partition, originalHeaders(record.headers)) };
@@ -181,9 +193,9 @@ export class Redrive {
     return choiceFor(this.#reasonOf(record)) ?? choiceFor(null) ?? false;
   }
 
-  #reasonOf({ headers }: ConsumerRecord): string {
-    const cause = originOf(headers)?.cause ?? [];
-    return reasonOf(cause.map(({ key, value }) => this.#source.decoder.header(key, value).text));
+  #reasonOf(record: ConsumerRecord): string {
+    const cause = originOf(record.headers)?.cause ?? [];
+    return reasonOf(cause.map(({ key, value }) => this.#source.decoder.header(record, key, value).text));
   }
 
   #count({ record, copy }: Letter): void {

@@ -31,6 +31,8 @@ export interface ConsoleDependencies {
 /** The context of an authenticated request to one cluster. */
 export interface RequestContext {
   readonly request: HttpRequest;
+  /** The name of the user. */
+  readonly user: string;
   readonly cluster: Cluster;
   readonly view: ClusterView;
   /** Returns a path parameter. */
@@ -43,6 +45,10 @@ export interface RequestContext {
   change<Result>(details: unknown, make: () => Promise<Result>): Promise<Result>;
   /** Adds an audit log entry for an action that changes nothing. `details` must contain no secrets. */
   note(details?: unknown): Promise<void>;
+  /** Like `note`, for such an action that has failed. It throws `error` again. */
+  noteFailure(error: unknown, details?: unknown): Promise<never>;
+  /** Runs an action that changes nothing, and adds an audit log entry with its outcome. */
+  read<Result>(details: unknown, run: () => Promise<Result>): Promise<Result>;
 }
 
 /** Declares a route's response type. The page and the server share these types, so nothing is validated at runtime. */
@@ -112,10 +118,12 @@ export class Api {
     const { settings, clusters, audit } = this.dependencies;
     const caller = await this.callerOf(request);
     if (caller === undefined) throw new ConsoleError(401, 'Log in first.');
+    request.attributeTo(caller);
     if (isChange(request.method) && settings.isReadOnly)
       throw new ConsoleError(403, 'This console is read-only.', 'Start it with read.only=false to make changes.');
 
-    const { cluster: name, ...target } = request.params;
+    const params = paramsOf(request);
+    const { cluster: name, ...target } = params;
     const cluster = clusters.get(name!);
     if (cluster === undefined) throw new ConsoleError(404, `The console knows no cluster ${name}.`);
     if (isChange(request.method) && cluster.isReadOnly)
@@ -137,19 +145,32 @@ export class Api {
 
     // Every change of a topic takes the ID of the topic that the user has seen.
     const topic = isChange(request.method) ? target['topic'] : undefined;
-    checkParameters({ ...route.query, ...(topic !== undefined && { topicId: true }) }, request.query);
+    checkParameters({ ...route.query, encoded: true, ...(topic !== undefined && { topicId: true }) }, request.query);
     const topicId = request.query.get('topicId');
-    const view = cluster.viewOf(caller);
+    const view = await cluster.viewOf(caller);
+
+    const eventOf = (details: unknown) => ({ ...who, action: route.summary!, target, details });
+    const noteFailure = async (error: unknown, details?: unknown): Promise<never> => {
+      await audit.noteFailure(eventOf(details), error);
+      throw error;
+    };
 
     return {
       request,
+      user: who.user,
       cluster,
       view,
-      param: (name) => request.params[name]!,
-      note: (details) => audit.note({ ...who, action: route.summary!, target, details }),
+      param: (name) => params[name]!,
+      note: (details) => audit.note(eventOf(details)),
+      noteFailure,
+      async read(details, run) {
+        const result = await run().catch((error: unknown) => noteFailure(error, details));
+        await audit.note(eventOf(details));
+        return result;
+      },
       change: (details, make) =>
         audit
-          .around({ ...who, action: route.summary!, target, details }, async () => {
+          .around(eventOf(details), async () => {
             if (topic !== undefined && topicId !== null) await view.requireSameTopic(topic, topicId);
             return make();
           })
@@ -159,3 +180,18 @@ export class Api {
 }
 
 const isChange = (method: string): boolean => method !== 'GET' && method !== 'HEAD';
+
+/**
+ * With `encoded=twice`, the names in the path are percent-encoded twice. A proxy may decode a path once and then
+ * resolve it, which would turn the group `old/../billing` into `billing`.
+ *
+ * @throws ConsoleError 400.
+ */
+function paramsOf({ params, query }: HttpRequest): HttpRequest['params'] {
+  if (query.get('encoded') !== 'twice') return params;
+  try {
+    return Object.fromEntries(Object.entries(params).map(([name, value]) => [name, decodeURIComponent(value)]));
+  } catch {
+    throw new ConsoleError(400, 'A name in the path is not encoded twice.');
+  }
+}

@@ -16,9 +16,23 @@ import { listQuery, loadPage } from './lists.ts';
 
 export const TIERING = 'remote.storage.enable';
 
+/** A broker may have the synonym of a `.ms` configuration in another unit, such as `log.retention.hours`. */
+function inheritedOf(synonyms: ConfigEntry['synonyms']): string | undefined {
+  const found = synonyms?.find(({ source }) => source !== 'DYNAMIC_TOPIC_CONFIG');
+  if (found?.value == null) return undefined;
+  const unitMs = found.name.endsWith('.hours') ? 3_600_000 : found.name.endsWith('.minutes') ? 60_000 : undefined;
+  return unitMs === undefined ? found.value : String(Math.max(-1, unitMs * Number(found.value)));
+}
+
 export const configsOf = (entries: readonly ConfigEntry[]): Config[] =>
   entries
-    .map(({ name, value, source }) => ({ name, value, source, isDefault: source === 'DEFAULT_CONFIG' }))
+    .map(({ name, value, source, synonyms }) => ({
+      name,
+      value,
+      source,
+      isDefault: source === 'DEFAULT_CONFIG',
+      inherited: source === 'DYNAMIC_TOPIC_CONFIG' ? inheritedOf(synonyms) : undefined,
+    }))
     .sort((a, b) => a.name.localeCompare(b.name));
 
 export async function describeBrokers(view: ClusterView): Promise<Omit<BrokerRow, 'disks' | 'isSilent'>[]> {
@@ -31,13 +45,17 @@ export async function describeBrokers(view: ClusterView): Promise<Omit<BrokerRow
 export async function describeDisks(view: ClusterView): Promise<ReadonlyMap<number, Reading<Disk[]>>> {
   const diskOf = ({ path, error, totalBytes, usableBytes, replicas }: LogDir): Disk => {
     const size = replicas.reduce((sum, replica) => sum + replica.size, 0);
-    return { path, error: error?.message, totalBytes, usableBytes, size, replicaCount: replicas.length };
+    const content = error ? { size: undefined, replicaCount: undefined } : { size, replicaCount: replicas.length };
+    return { path, error: error?.message, totalBytes, usableBytes, ...content };
   };
   const brokers = [...(await view.logDirs())];
   return new Map(brokers.map(([id, dirs]) => [id, dirs instanceof Unknown ? dirs : dirs.map(diskOf)]));
 }
 
+/** @throws ConsoleError 403. */
 export async function describeQuorum(view: ClusterView): Promise<Quorum> {
+  // A JVM controller logs a stack trace for each request that it rejects.
+  await view.requirePermission('DESCRIBE');
   const { leaderId, leaderEpoch, highWatermark, voters, observers } = await view.admin.describeMetadataQuorum();
   // These timestamps come from the leader's clock, which may differ from ours. So use the leader's own timestamp as the
   // current time.
@@ -50,6 +68,9 @@ export async function describeQuorum(view: ClusterView): Promise<Quorum> {
   });
   return { leaderId, leaderEpoch, highWatermark, members };
 }
+
+const ifAllowed = async <Result>(view: ClusterView, describe: (view: ClusterView) => Promise<Result>) =>
+  (await view.hasPermission('DESCRIBE')) ? unlessKafkaError(describe(view)) : undefined;
 
 async function tieredTopics(view: ClusterView): Promise<string[]> {
   const queries = (await view.topicList()).map(({ name }) => ({ type: 'TOPIC' as const, name, configs: [TIERING] }));
@@ -89,8 +110,8 @@ export function brokerRoutes({ route }: Api): Route[] {
         view.description(),
         describeBrokers(view),
         describeBrokers(view).then((all) => silentBrokers(view, all)),
-        unlessKafkaError(describeDisks(view)),
-        unlessKafkaError(describeQuorum(view)),
+        ifAllowed(view, describeDisks),
+        ifAllowed(view, describeQuorum),
       ]);
       return {
         clusterId,

@@ -14,6 +14,7 @@ import type { OffsetHistory } from '../core/history/offset-history.ts';
 import { ageOf } from '../core/history/position-track.ts';
 import { GROUP_ORDERS } from '../core/list-orders.ts';
 import { ifKnown, Unknown } from '../core/reading.ts';
+import { CURSOR, parseCursor } from '../core/record-page.ts';
 import { type ClusterView, onlinePartitions } from '../host/cluster-view.ts';
 import { ConsoleError } from '../host/console-error.ts';
 import { type Commit, kindOf, readCommits, readDeadLetterTopic, readDescriptions } from '../host/groups.ts';
@@ -32,7 +33,14 @@ const RESET = {
 const ROWS = object({
   offline: maybe(v.array(v.string())),
   rows: v.array(
-    object({ topic: v.string(), topicId: maybe(v.string()), partition: COUNT, from: maybe(COUNT), to: COUNT }),
+    object({
+      topic: v.string(),
+      topicId: maybe(v.string()),
+      partition: COUNT,
+      from: maybe(COUNT),
+      clampedFrom: maybe(COUNT),
+      to: COUNT,
+    }),
   ),
 });
 
@@ -92,6 +100,7 @@ function offsetsOf(facts: GroupFacts, track: GroupTrack, history: OffsetHistory)
     const [{ endOffset, lag }, age] = [position, ageOf(position)];
     add(position, { endOffset, lag, ...timeLagOf(age, warningMs), isLate: age.minMs > warningMs });
   }
+  for (const one of track.untracked ?? []) add(one, { endOffset: one.endOffset, lag: one.length });
   for (const { position, stuckMs } of history.judge(track).stuck) add(position, { stuckMs });
   return [...rows.values()].sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition);
 }
@@ -187,18 +196,27 @@ async function preview(
   const rows = places.map((place, index) => {
     const [from, start, end, time = -1] = [current.get(nameOf(place)), starts[index]!, ends[index]!, times[index]];
     const wanted = { earliest: start, latest: end, time: time < 0 ? end : time, offset: at!, shift: from! + at! }[to];
-    return { ...place, topicId: ids.get(place.topic), from, to: Math.min(end, Math.max(start, wanted)) };
+    const clamp = (offset: number): number => Math.min(end, Math.max(start, offset));
+    const clampedFrom = from === undefined || clamp(from) === from ? undefined : clamp(from);
+    return { ...place, topicId: ids.get(place.topic), from, clampedFrom, to: clamp(wanted) };
   });
   return { rows, offline: chosen.map(nameOf).filter((name) => !online.has(name)) };
 }
 
 /** The audit log gets the former offsets, from which a reset can restore them. */
-async function deleteOffsets(context: RequestContext): Promise<void> {
+async function deleteOffsets(context: RequestContext, seen: string | undefined): Promise<void> {
   const [{ view, param }, group] = [context, await findGroup(context)];
   const former = (await commitsOf(view, group))
     .filter(({ topic }) => topic === param('topic'))
     .map(({ partition, offset }) => ({ partition, offset }));
   if (former.length === 0) throw new ConsoleError(404, `The group has no offsets in ${param('topic')}.`);
+  const shown = parseCursor(seen);
+  if (seen !== undefined && former.some(({ partition, offset }) => shown.get(partition) !== offset))
+    throw new ConsoleError(
+      409,
+      'The group has committed since the page has shown its offsets, so nothing was deleted.',
+      'Look at the difference again.',
+    );
   await context.change({ former }, () =>
     kindOf(group) === 'share'
       ? view.admin.deleteShareGroupOffsets(group.groupId, param('topic'))
@@ -271,7 +289,12 @@ export function groupRoutes({ route }: Api): Route[] {
         await context.view.admin[call](group.groupId, offsets);
       });
     }),
-    route('DELETE /groups/:group/offsets/:topic', 'Deletes offsets of a group', {}, deleteOffsets),
+    route(
+      'DELETE /groups/:group/offsets/:topic',
+      'Deletes offsets of a group',
+      { query: { former: v.optional(v.pipe(v.string(), v.regex(CURSOR))) } },
+      (context, { query }) => deleteOffsets(context, query.former),
+    ),
     route('DELETE /groups/:group', 'Deletes a group', {}, ({ view, param, change }) =>
       change(undefined, () => view.admin.deleteGroups(param('group'))),
     ),

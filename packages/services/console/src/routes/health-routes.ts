@@ -37,6 +37,8 @@ const lastDisks = new WeakMap<ClusterView, Map<number, readonly Disk[]>>();
 const CHECKS: Record<CheckName, (context: RequestContext) => Promise<CheckResult>> = {
   brokers: async ({ view }) => checkBrokers(view, await describeBrokers(view)),
   async quorum({ view }) {
+    // If the brokers do not respond, the check fails here, after one timeout.
+    await view.description();
     const quorum = await describeQuorum(view).catch(async (error: unknown) => {
       if (!(error instanceof KafkaError && error.retriable)) throw error;
       // Brokers forward the request, so the controllers are to blame only if the brokers respond.

@@ -10,7 +10,7 @@ import { segment } from '../host/rest-service.ts';
 import { copyOf, describeTarget } from '../records/copies.ts';
 import { describeAuthorized } from '../records/ranges.ts';
 import { type Api, type RequestContext, typed } from './api.ts';
-import { fetchRecord, ONE_RECORD } from './record-routes.ts';
+import { fetchRecord, markOf, ONE_RECORD } from './record-routes.ts';
 import { requireRegistry } from './schema-routes.ts';
 
 const FIELD = object({
@@ -24,7 +24,7 @@ const NEW_RECORD = object({
   headers: v.array(object({ name: v.string(), value: v.nullable(v.string()) })),
   partition: maybe(COUNT),
 });
-const TARGET = object({ to: maybe(v.string()) });
+const TARGET = object({ to: maybe(v.string()), uncommitted: maybe(v.boolean()) });
 
 async function encodeField(
   context: RequestContext,
@@ -94,9 +94,15 @@ export function produceRoutes({ route }: Api): Route[] {
       'Sends a record again',
       { body: TARGET, returns: typed<Produced>() },
       async (context, { body }) => {
-        const { to = context.param('topic') } = await body();
-        return changeAndNote(context, { to }, async () => {
+        const { to = context.param('topic'), uncommitted } = await body();
+        return changeAndNote(context, { to, uncommitted }, async () => {
           const record = await fetchRecord(context);
+          if (!uncommitted && (await markOf(context, record)) !== undefined)
+            throw new ConsoleError(
+              409,
+              'This record is not committed, but its copy would be.',
+              'Open the record again, and read the warning.',
+            );
           await describeTarget(context.view, context.cluster.masks, record.topic, to);
           const partition = to === record.topic ? record.partition : undefined;
           return placeOf(await context.view.producer.send(copyOf(record, to, partition, record.headers)));

@@ -60,9 +60,8 @@ export function redriveRoutes({ route, jobs }: Api): Route[] {
       { query: PREVIEW },
       async (context, { query }) => {
         const redrive = redriveOf(context, query);
-        await describeAuthorized('READ', context.view, context.param('topic'));
-        await context.note();
-        return respond(context, redrive, (scanner) => redrive.preview(scanner));
+        await describeAuthorized('READ', context.view, context.param('topic')).catch(context.noteFailure);
+        return respond(context, redrive, (scanner) => context.read(undefined, () => redrive.preview(scanner)));
       },
     ),
     route('POST /topics/:topic/redrive', 'Sends dead letters back', { body: RUN }, async (context, { body }) => {

@@ -50,13 +50,15 @@ export function securityRoutes({ route }: Api): Route[] {
       'GET /acls',
       'Lists ACLs',
       { query: listQuery(ACL_ORDERS), returns: typed<Page<AclRow>>() },
-      async ({ view }, input) =>
-        paginate<AclRow>(
+      async ({ view }, input) => {
+        await view.requirePermission('DESCRIBE');
+        return paginate<AclRow>(
           await view.admin.describeAcls(),
           (acl) => `${acl.principal} ${acl.resourceType} ${acl.resourceName} ${acl.operation}`,
           input.query,
           ACL_ORDERS,
-        ),
+        );
+      },
     ),
     route('POST /acls', 'Creates an ACL', { body: ACL }, async ({ view, change }, { body }) => {
       const acl = await body();
@@ -71,6 +73,7 @@ export function securityRoutes({ route }: Api): Route[] {
       'Lists users',
       { query: listQuery(USER_ORDERS), returns: typed<Page<UserRow>>() },
       async ({ view }, input) => {
+        await view.requirePermission('DESCRIBE');
         const users = await view.admin.describeScramCredentials();
         const rows = users.map(({ user, credentials }) => ({
           name: user,

@@ -11,12 +11,13 @@ import { integer, mapOf, maybe, object } from '@skarab/http/api';
 import * as v from 'valibot';
 import type { Page } from '../api/common.ts';
 import type { PartitionRow, TopicDetails, TopicRow } from '../api/topics.ts';
-import { isOffline, isUnderMinIsr, isUnderReplicated, MIN_ISR } from '../core/health/partition-rules.ts';
+import { isOffline, isOnlyMoving, isUnderMinIsr, isUnderReplicated, MIN_ISR } from '../core/health/partition-rules.ts';
 import { ownerOf } from '../core/internal-topics.ts';
 import { TOPIC_ORDERS } from '../core/list-orders.ts';
 import { sumOf } from '../core/paging.ts';
 import { type ClusterView, onlinePartitions } from '../host/cluster-view.ts';
-import { partialResults, unlessKafkaError } from '../host/console-error.ts';
+import { ConsoleError, partialResults, unlessKafkaError } from '../host/console-error.ts';
+import { readReassignments } from '../host/readings.ts';
 import { allTopics } from '../host/survey.ts';
 import { type Api, FLAG, typed } from './api.ts';
 import { configsOf, TIERING } from './broker-routes.ts';
@@ -30,28 +31,36 @@ const NEW_TOPIC = object({
   replicationFactor: maybe(integer(1, 1000)),
   configs: maybe(mapOf(v.string())),
 });
-const CHANGE = object({ configs: maybe(mapOf(v.nullable(v.string()))), partitions: PARTITIONS });
+const VALUES = maybe(mapOf(v.nullable(v.string())));
+const CHANGE = object({ configs: VALUES, former: VALUES, partitions: PARTITIONS });
 
 const valueIn = (configs: readonly ConfigEntry[] | undefined, wanted: string): string | undefined =>
   configs?.find(({ name }) => name === wanted)?.value ?? undefined;
 
 /**
- * Reads the offsets and sizes of the topics. Resolves with a function that returns the partition rows for one of these
- * topics.
+ * Reads the offsets and sizes of `topics`, and the reassignments of `judged`. Resolves with a function that returns the
+ * partition rows for a topic.
  */
-async function measure(view: ClusterView, topics: readonly TopicDescription[], isTiered = false) {
+async function measure(
+  view: ClusterView,
+  topics: readonly TopicDescription[],
+  judged: readonly TopicDescription[],
+  isTiered = false,
+) {
   const online = onlinePartitions(topics);
-  const [starts, ends, locals, sizes] = await Promise.all([
+  const [starts, ends, locals, sizes, moves] = await Promise.all([
     view.offsets(online, 'earliest'),
     view.offsets(online, 'latest'),
     view.offsets(isTiered ? online : [], 'earliest-local'),
     view.sizes(),
+    judged.some(({ partitions }) => partitions.some(isUnderReplicated)) ? readReassignments(view) : undefined,
   ]);
   return ({ name: topic, partitions }: TopicDescription): PartitionRow[] =>
     partitions.map(({ partition, leader, replicas, inSyncReplicas }) => {
       const name = nameOf({ topic, partition });
       const offsets = { startOffset: starts.get(name), endOffset: ends.get(name), localStartOffset: locals.get(name) };
-      return { partition, leader, replicas, inSyncReplicas, ...offsets, size: sizes.get(name) };
+      const addingReplicas = moves?.get(name) ?? [];
+      return { partition, leader, replicas, inSyncReplicas, addingReplicas, ...offsets, size: sizes.get(name) };
     });
 }
 
@@ -75,7 +84,8 @@ function rowOf(
     partitionCount: partitions.length,
     replicationFactor: partitions[0]?.replicas.length ?? 0,
     offlineCount: partitions.filter(isOffline).length,
-    underReplicatedCount: partitions.filter(isUnderReplicated).length,
+    underReplicatedCount: partitions.filter((one) => isUnderReplicated(one) && !isOnlyMoving(one, one.addingReplicas))
+      .length,
     underMinIsrCount: minIsr === undefined ? undefined : partitions.filter((one) => isUnderMinIsr(one, +minIsr)).length,
     cleanupPolicy: valueIn(configs, POLICY),
     estimatedRecords: sumOf(lengths),
@@ -92,7 +102,7 @@ async function rowsOf(view: ClusterView, topics: readonly TopicDescription[], co
     configs: [POLICY, MIN_ISR],
   }));
   const [partitionsOf, described] = await Promise.all([
-    measure(view, topicsFor('records')),
+    measure(view, topicsFor('records'), topicsFor('state')),
     unlessKafkaError(partialResults(view.admin.describeConfigs(queries))),
   ]);
   const configs = new Map(described?.map(({ name, configs }) => [name, configs]));
@@ -127,8 +137,10 @@ export function topicRoutes({ route }: Api): Route[] {
       async ({ cluster, view, param }) => {
         const name = param('topic');
         const topic = await view.topic(name);
-        const configs = (await unlessKafkaError(view.admin.describeConfigs({ type: 'TOPIC', name })))?.configs;
-        const partitions = (await measure(view, [topic], valueIn(configs, TIERING) === 'true'))(topic);
+        const configs = (
+          await unlessKafkaError(view.admin.describeConfigs({ type: 'TOPIC', name }, { includeSynonyms: true }))
+        )?.configs;
+        const partitions = (await measure(view, [topic], [topic], valueIn(configs, TIERING) === 'true'))(topic);
         return {
           ...rowOf(view, topic, partitions, configs),
           topicId: topic.topicId,
@@ -144,7 +156,7 @@ export function topicRoutes({ route }: Api): Route[] {
       await change(topic, () => view.admin.createTopics(topic));
     }),
     route('PATCH /topics/:topic', 'Changes a topic', { body: CHANGE }, async ({ view, param, change }, { body }) => {
-      const [name, { configs = {}, partitions }] = [param('topic'), await body()];
+      const [name, { configs = {}, former: seen = {}, partitions }] = [param('topic'), await body()];
       const set = Object.fromEntries(
         Object.entries(configs).flatMap(([key, value]) => (value === null ? [] : [[key, value]])),
       );
@@ -152,6 +164,13 @@ export function topicRoutes({ route }: Api): Route[] {
       const before = await unlessKafkaError(view.admin.describeConfigs({ type: 'TOPIC', name }));
       const former = Object.fromEntries(Object.keys(configs).map((key) => [key, valueIn(before?.configs, key)]));
       await change({ configs, former, partitions }, async () => {
+        const stale = Object.keys(seen).find((key) => (valueIn(before?.configs, key) ?? null) !== seen[key]);
+        if (stale !== undefined)
+          throw new ConsoleError(
+            409,
+            `${stale} is no longer the value that the page has shown, so nothing was changed.`,
+            'Look at the difference again.',
+          );
         if (Object.keys(configs).length > 0)
           await view.admin.alterConfigs({ type: 'TOPIC', name, set, delete: removed });
         if (partitions !== undefined) await view.admin.createPartitions({ topic: name, total: partitions });

@@ -98,13 +98,14 @@ export function consoleLogic(options: ConsoleOptions, context: ServiceContext): 
   const clusters = new Map(all.map((one) => [one.name, one]));
   if (clusters.size < all.length) throw new ConfigError('cluster.name', null, '', 'Two clusters have the same name');
 
+  const audit = new AuditLog(settings.auditFile, context);
   const dependencies: ConsoleDependencies = {
     settings,
     context,
     clusters,
     filterThreads: new FilterThreads(context.clock),
-    sessions: new Sessions(settings, context),
-    audit: new AuditLog(settings.auditFile, context),
+    sessions: new Sessions(settings, context, audit),
+    audit,
   };
   const api = new Api(dependencies);
   const routes = [...pageRoutes(), ...loginRoutes(api), ...CLUSTER_ROUTES.flatMap((routesOf) => routesOf(api))];

@@ -1,7 +1,8 @@
 /** The health rules for groups. They put `judgeGroup`'s verdict into words. */
 import type { Judgement } from '../history/group-status.ts';
-import type { GroupTrack } from '../history/group-track.ts';
+import { type GroupTrack, hasMembers } from '../history/group-track.ts';
 import { ageOf, lostIn } from '../history/position-track.ts';
+import { BEYOND_END } from '../reading.ts';
 import { CONNECT_CAUSE } from './connector-rules.ts';
 import { connectorCause, type Finding, transactionCause, unknownFinding } from './findings.ts';
 import { counted, durationText, listText } from './wording.ts';
@@ -12,6 +13,8 @@ type Wording = Pick<Finding, 'severity' | 'text' | 'plural' | 'nextStep'> & Part
 const LATELY_MS = 30 * 60_000;
 const UNREAD =
   ' The console could not read these offsets, which needs the READ permission. They may all be of aborted transactions.';
+const UNSTARTED =
+  ' If it is a share group that starts at the end, the console needs DESCRIBE_CONFIGS on the group to know that.';
 
 function outlookOf({ progress, catchUpMs }: Judgement['status']): string {
   if (catchUpMs !== undefined) return ` It will catch up in about ${durationText(catchUpMs)}.`;
@@ -50,8 +53,8 @@ function describeLag(group: GroupTrack, { status, late }: Judgement): Wording | 
         }
       : {
           severity: 'warning',
-          text: `${name} has lost all its members, and is ${behind}.`,
-          plural: 'groups have lost all their members',
+          text: `${name} has ${group.hadMember ? 'lost all its members' : 'no members'}, and is ${behind}.`,
+          plural: 'groups have stopped consuming',
           nextStep:
             'Read the logs of its consumers, and start them. If they fail again, look at the first unread record.',
         };
@@ -72,7 +75,9 @@ function describeLag(group: GroupTrack, { status, late }: Judgement): Wording | 
     nextStep:
       status.progress === 'catching-up'
         ? 'Wait, or add consumers if that is too long.'
-        : 'If one partition is behind, look at the record at its offset. If all are, add consumers or make them faster.',
+        : hasMembers(group.state)
+          ? 'If one partition is behind, look at the record at its offset. If all are, add consumers or make them faster.'
+          : 'It has no members, but has committed lately. Check whether its job runs, or is only between two runs.',
   };
 }
 
@@ -90,6 +95,19 @@ function describeLoss(
     plural: 'groups have missed records that were deleted',
     nextStep:
       'Restore them from their source if it needs them, and check the retention. Its next commit or a reset of its offsets ends this report.',
+  };
+}
+
+function describeUntracked({ groupId, untracked = [] }: GroupTrack): Wording | undefined {
+  if (untracked.length === 0) return undefined;
+  const where = listText(untracked.map(({ topic, partition }) => `${topic}-${partition}`));
+  const total = untracked.reduce((sum, { length }) => sum + length, 0);
+  return {
+    // A consumer that assigns partitions to itself may leave some out on purpose.
+    severity: 'notice',
+    text: `The group ${groupId} has no offset in ${where}, where it may be missing about ${counted(total, 'record')}.`,
+    plural: 'groups have offsets in only some partitions of a topic',
+    nextStep: 'If partitions were added, restart its consumers, or turn on their discovery of new partitions.',
   };
 }
 
@@ -112,6 +130,8 @@ export function groupFindings(group: GroupTrack, judgement: Judgement): Finding[
   const lag = describeLag(group, judgement);
   const loss = describeLoss(group, judgement);
   if (loss !== undefined) findings.push({ subject, link, ...loss });
+  const untracked = describeUntracked(group);
+  if (untracked !== undefined) findings.push({ subject, link, ...untracked });
   if (rebalancingMs !== undefined)
     findings.push({
       severity: 'warning',
@@ -124,13 +144,14 @@ export function groupFindings(group: GroupTrack, judgement: Judgement): Finding[
       ids: [`rebalance:${subject}`],
     });
   if (lag !== undefined) {
+    const { committed, head } = judgement.late!.position;
     const causes = [...causesOf(group, judgement), ...(rebalancingMs === undefined ? [] : [`rebalance:${subject}`])];
     findings.push({
       subject,
       link,
       causes,
       ...lag,
-      nextStep: lag.nextStep + (judgement.late!.position.head.isFetched ? '' : UNREAD),
+      nextStep: lag.nextStep + (committed === undefined ? UNSTARTED : '') + (head.isFetched ? '' : UNREAD),
     });
   }
   const left = new Set(
@@ -145,6 +166,12 @@ export function groupFindings(group: GroupTrack, judgement: Judgement): Finding[
       nextStep: "Check the subscription of its consumers. If it is right, delete the group's offsets there.",
       link,
     });
-  if (unknown !== undefined) findings.push(unknownFinding(unknown, 'lag', 'group', subject, link));
+  if (unknown !== undefined)
+    findings.push({
+      ...unknownFinding(unknown, 'lag', 'group', subject, link),
+      ...(unknown.code === BEYOND_END && {
+        nextStep: 'Find out why the log is shorter. Then stop the group, and reset its offsets.',
+      }),
+    });
   return findings;
 }

@@ -19,6 +19,10 @@ export const isUnderMinIsr = (partition: Replicas, minIsr: number): boolean =>
 const missingIn = (partition: Replicas): readonly number[] =>
   partition.replicas.filter((id) => isOffline(partition) || !partition.inSyncReplicas.includes(id));
 
+/** Whether the only replicas that are out of sync are those that a reassignment is adding. */
+export const isOnlyMoving = (partition: Replicas, added: readonly number[]): boolean =>
+  missingIn(partition).every((id) => added.includes(id));
+
 export const missingBrokers = (partitions: readonly Replicas[]): number[] =>
   [...new Set(partitions.flatMap(missingIn))].sort((a, b) => a - b);
 
@@ -27,18 +31,17 @@ export interface TopicReplicas {
   readonly partitions: readonly Replicas[];
   /** Only called for a topic with under-replicated partitions. */
   minIsr(): Reading<number>;
-  /** Returns the brokers that get a replica of the partition in a running reassignment. */
-  addedReplicas(partition: number): readonly number[];
+  /** Returns the brokers that get a replica of the partition in a running reassignment, or undefined without one. */
+  addedReplicas(partition: number): readonly number[] | undefined;
 }
 
 export function partitionFindings({ name, partitions, minIsr, addedReplicas }: TopicReplicas): Finding[] {
   const [offline, lacking] = [partitions.filter(isOffline), partitions.filter(isUnderReplicated)];
-  if (offline.length + lacking.length === 0) return [];
-
+  const moving = partitions.filter(({ partition }) => addedReplicas(partition) !== undefined);
   const minimum = lacking.length === 0 ? 0 : minIsr();
   const kinds = Map.groupBy(lacking, (one) => {
     if (!(minimum instanceof Unknown) && isUnderMinIsr(one, minimum)) return 'rejecting';
-    return missingIn(one).every((id) => addedReplicas(one.partition).includes(id)) ? 'moving' : 'behind';
+    return isOnlyMoving(one, addedReplicas(one.partition) ?? []) ? 'moving' : 'behind';
   });
 
   const link = { to: 'topic', name } as const;
@@ -71,11 +74,12 @@ export function partitionFindings({ name, partitions, minIsr, addedReplicas }: T
       plural: 'topics are under-replicated',
       nextStep: `Check that replication to ${brokers} makes progress. Restart no other broker until it has caught up.`,
     })),
-    ...report(kinds.get('moving'), (count) => ({
+    ...report(moving, (count) => ({
       severity: 'notice',
       text: `The topic ${name} is being reassigned in ${count}.`,
       plural: 'topics are being reassigned',
-      nextStep: 'Wait until the new replicas have caught up.',
+      nextStep:
+        'Wait until the new replicas have caught up. If it does not end, see `kafka-reassign-partitions.sh --list`.',
     })),
     ...(minimum instanceof Unknown
       ? report(kinds.get('behind'), () => ({

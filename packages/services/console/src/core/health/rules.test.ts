@@ -53,7 +53,7 @@ test('a disk is reported when it has failed, is nearly full, or has an unknown s
 });
 
 test('a missing replica is critical below min.insync.replicas, and only a notice while it is being added', () => {
-  const judge = (replicas: number[], minIsr: Reading<number>, added: number[] = []) => {
+  const judge = (replicas: number[], minIsr: Reading<number>, added?: number[]) => {
     const partitions = [{ partition: 0, leader: 1, replicas, inSyncReplicas: [1] }];
     const findings = partitionFindings({ name: 't', partitions, minIsr: () => minIsr, addedReplicas: () => added });
     return findings.map(({ severity }) => severity).join();
@@ -62,6 +62,7 @@ test('a missing replica is critical below min.insync.replicas, and only a notice
     [judge([1], 2), judge([1, 2], 1), judge([1, 2], 2), judge([1, 2], new Unknown('?')), judge([1, 2], 1, [2])],
     ['', 'warning', 'critical', 'warning,unknown', 'notice'],
   );
+  assert.equal(judge([1], 1, []), 'notice', 'a reassignment whose replicas are all in sync');
 });
 
 test('an old transaction is fine only if its coordinator has begun it recently', () => {

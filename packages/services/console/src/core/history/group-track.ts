@@ -5,6 +5,13 @@ import { continues, type PositionTrack } from './position-track.ts';
 /** Two samples that are further apart do not show that one rebalance has lasted all the time. */
 const MAX_GAP_MS = 120_000;
 
+/** A partition with records, in a topic of a group that has neither an offset nor a member there. */
+export interface UntrackedPartition extends Place {
+  readonly endOffset: number;
+  /** The number of offsets in the log. */
+  readonly length: number;
+}
+
 /** One measurement of a group. */
 export interface GroupSample {
   readonly groupId: string;
@@ -15,6 +22,7 @@ export interface GroupSample {
   readonly positions: readonly PositionTrack[];
   /** The topics in which a stable group has offsets, but which none of its members reads. */
   readonly abandoned?: readonly string[] | undefined;
+  readonly untracked?: readonly UntrackedPartition[] | undefined;
   /** Why `positions` may be incomplete. */
   readonly gap: Unknown | undefined;
 }
@@ -26,6 +34,8 @@ export interface GroupTrack extends GroupSample {
   readonly consumed: number;
   /** When the group was last seen with a member or with progress. */
   readonly activeMs: number | undefined;
+  /** Whether the console has ever seen a sign of a member. */
+  readonly hadMember: boolean;
   /** When the group was last seen with progress. */
   readonly movedMs: number | undefined;
   readonly rebalancingSinceMs: number | undefined;
@@ -58,7 +68,7 @@ const merged = (older: readonly PositionTrack[], newer: readonly PositionTrack[]
 ];
 
 export function advanceGroup(before: GroupTrack | undefined, sample: GroupSample): GroupTrack {
-  const { groupId, state, epoch = before?.epoch, timeMs, positions, abandoned, gap } = sample;
+  const { groupId, state, epoch = before?.epoch, timeMs, positions, abandoned, untracked, gap } = sample;
   const earlier = finderOf(before);
   let moved = 0;
   for (const position of positions) {
@@ -77,10 +87,12 @@ export function advanceGroup(before: GroupTrack | undefined, sample: GroupSample
     timeMs,
     positions,
     abandoned,
+    untracked,
     gap,
     remembered: gap === undefined ? positions : merged(before?.remembered ?? [], positions),
     consumed: (before?.consumed ?? 0) + moved,
     activeMs: hadMember || moved > 0 ? timeMs : before?.activeMs,
+    hadMember: hadMember || before?.hadMember === true,
     movedMs: moved > 0 ? timeMs : before?.movedMs,
     rebalancingSinceMs: isRebalancing(state)
       ? ((isRecent ? before.rebalancingSinceMs : undefined) ?? timeMs)

@@ -36,6 +36,8 @@ export class OffsetHistory {
   readonly #lags = new TimeTable();
   readonly #totals = new TimeTable();
   #groups: ReadonlyMap<string, GroupTrack> = new Map();
+  /** The number of offsets that the measured topics have gained since the first sample. */
+  #gained = 0;
 
   constructor(warningMs: number) {
     this.warningMs = warningMs;
@@ -48,13 +50,14 @@ export class OffsetHistory {
 
   /** `groups` is undefined if they could not be listed. The known groups then keep their history. */
   add(timeMs: number, topics: readonly TopicSample[], groups: readonly GroupTrack[] | undefined): void {
-    let appended = this.#totals.latest('appended') ?? 0;
-    for (const topic of topics) {
+    const counted = topics.filter(({ isInternal }) => !isInternal);
+    for (const topic of counted) {
       const before = this.#appended.latest(keyOf(topic));
-      if (!topic.isInternal && topic.appended !== undefined && before !== undefined)
-        appended += Math.max(0, topic.appended - before);
+      if (topic.appended !== undefined && before !== undefined) this.#gained += Math.max(0, topic.appended - before);
     }
-    const lag = groups?.reduce((sum, group) => sum + (lagOf(group) ?? 0), 0);
+    const appended = counted.some((topic) => topic.appended !== undefined) ? this.#gained : undefined;
+    const lags = groups?.flatMap((group) => (group.positions.length === 0 ? [] : (lagOf(group) ?? []))) ?? [];
+    const lag = lags.length === 0 ? undefined : lags.reduce((sum, one) => sum + one);
     this.#totals.add(timeMs, Object.entries({ appended, lag }));
     this.#appended.add(
       timeMs,
@@ -71,7 +74,7 @@ export class OffsetHistory {
     );
   }
 
-  /** The sums over the topics and groups that could be measured. */
+  /** The sums over the topics and groups that could be measured. A sum over none is undefined, and not 0. */
   totals(nowMs: number): Record<'throughput' | 'lag', Omit<Total, 'unknownCount'>> {
     const totals = this.#totals;
     return {
