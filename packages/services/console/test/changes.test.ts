@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { silentLogger } from '@skarab/base';
 import { eventually } from '../../../../tests/harness/eventually.ts';
 import type { Page } from '../src/api/common.ts';
 import type { CompatibilityResult, SchemaVersion } from '../src/api/services.ts';
@@ -7,8 +8,9 @@ import type { DeletionPreview, TopicDetails } from '../src/api/topics.ts';
 import { GROUP_ORDERS, type Orders, SUBJECT_ORDERS, TOPIC_ORDERS } from '../src/core/list-orders.ts';
 import { sortedBy } from '../src/core/sorting.ts';
 import { startFixture } from './fixture.ts';
+import { startConsole, Visitor } from './visitor.ts';
 
-const { admin, producer, registry, visitor, readAuditLog } = await startFixture({
+const { broker, admin, producer, registry, visitor, readAuditLog } = await startFixture({
   'connect.url': 'http://127.0.0.1:1',
 });
 
@@ -211,4 +213,23 @@ test('a name that is encoded twice survives a proxy that decodes and resolves th
   const left = (await admin.listGroups()).map(({ groupId }) => groupId).filter((name) => name.endsWith('billing'));
   assert.deepEqual(left, ['billing']);
   assert.match(await visitor.outcome('GET', 'groups/%25?encoded=twice'), /^400/);
+});
+
+test('a deletion that times out names its topic, and its outcome is audited as unknown', async () => {
+  await admin.createTopics({ name: 'doomed', partitions: 1 });
+  const { topicId } = await admin.describeTopics('doomed');
+  const lines: object[] = [];
+  const properties = { 'read.only': 'false', 'client.client.id': 'hasty', 'client.default.api.timeout.ms': '1000' };
+  await using other = await startConsole(broker.bootstrapServers, properties, {
+    ...silentLogger,
+    info: (fields) => void lines.push(fields),
+  });
+  broker.faults.fail('DeleteTopics', 'REQUEST_TIMED_OUT', { clientId: 'hasty', times: Number.POSITIVE_INFINITY });
+  await eventually(async () =>
+    assert.match(
+      await new Visitor(other).outcome('DELETE', `topics/doomed?topicId=${topicId}`),
+      /^503.*delete topic doomed/,
+    ),
+  );
+  assert.match(JSON.stringify(lines.at(-1)), /"Deletes a topic".*"outcome":"unknown"/);
 });

@@ -479,3 +479,14 @@ test('a replica that a reassignment is adding does not make its topic under-repl
   );
   await untilOverview(visitor, /notice: The topic moving is being reassigned in 1 partition/, ['partitions']);
 });
+
+test('a running group whose topic is gone is a problem', async () => {
+  await using broker = await startBroker({ topics: ['gone'], config: { 'auto.create.topics.enable': false } });
+  const kafka = await broker.client();
+  await using admin = kafka.admin();
+  await using _consumer = await joinIdly(kafka, 'orphan', 'gone', 'consumer');
+  await using server = await startConsole(broker.bootstrapServers);
+  await untilOverview(new Visitor(server), /^The cluster is healthy$/, ['groups']);
+  await admin.deleteTopics('gone');
+  await untilOverview(new Visitor(server), /warning: The group orphan has members, but none/, ['groups']);
+});

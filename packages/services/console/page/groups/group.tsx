@@ -58,7 +58,7 @@ function Offsets({ group: { offsets, members, unknownReason } }: Props) {
   return (
     <LocalList<GroupOffset>
       noun="offsets"
-      advice="The group has not committed any yet, or your ACLs hide its topics."
+      advice="The group has not committed any yet, its topics were deleted, or your ACLs hide them."
       rows={offsets}
       keyOf={({ topic, partition }) => `${topic}-${partition}`}
       columns={[

@@ -18,6 +18,7 @@ const BOUNDS = { 'at-least': '≥ ', 'at-most': '≤ ' };
 
 export function ProgressBadge({ group }: { readonly group: GroupStatus }) {
   const { progress, stuckMs, catchUpMs, lostCount, untrackedCount } = group;
+  if (group.isUnassigned) return <Badge tone="warning">No partitions</Badge>;
   if (progress === undefined) return <>–</>;
   const [text, tone] = BADGES[progress];
   const isPartial = tone === 'good' && untrackedCount !== undefined;

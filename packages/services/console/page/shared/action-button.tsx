@@ -13,7 +13,7 @@ import { useIsWritable } from './session.ts';
 import { Alert } from './states.tsx';
 import { notify } from './toast.tsx';
 
-const DOUBT = 'The change may have been made anyway. Look before you repeat it.';
+const DOUBT = 'The change may have been made anyway. It may also still happen. Look before you repeat it.';
 
 interface ActionButtonProps {
   /** The text of the button that opens the dialog. */

@@ -48,6 +48,8 @@ export interface GroupStatus extends TimeLag {
    * at most 100. Their records are not part of `lag`.
    */
   readonly untrackedCount?: number | undefined;
+  /** Set if the group has members, but none has a partition, as when its topic does not exist. */
+  readonly isUnassigned?: boolean | undefined;
   /** Why the group may be further behind than it seems. */
   readonly unknownReason: string | undefined;
 }

@@ -4,7 +4,7 @@ import { ConfigError } from '@skarab/base';
 import { checkOwnership } from '@skarab/base/private-directory';
 import { HttpError } from '@skarab/http';
 import type { ServiceContext } from '@skarab/service';
-import { ConsoleError } from './console-error.ts';
+import { ConsoleError, toConsoleError } from './console-error.ts';
 
 export interface AuditEvent {
   readonly user: string;
@@ -24,6 +24,12 @@ export interface AuditEvent {
 /** Only the code of an error is logged, because its message could quote a record or a secret. */
 const codeOf = (error: unknown): string =>
   error instanceof HttpError ? `HTTP ${error.status}` : ((error as { code?: string }).code ?? 'UNEXPECTED');
+
+/** After a timeout or a lost connection, Kafka or a service may have made the change, or may still make it. */
+function isInDoubt(error: unknown): boolean {
+  const known = toConsoleError(error);
+  return known instanceof HttpError && known.status >= 500;
+}
 
 export class AuditLog {
   readonly #file: string | undefined;
@@ -77,7 +83,7 @@ export class AuditLog {
       await this.note(change);
       return result;
     } catch (error) {
-      await this.noteFailure(change, error);
+      await this.#write(change, isInDoubt(error) ? 'unknown' : 'failed', codeOf(error)).catch(() => {});
       throw error;
     }
   }

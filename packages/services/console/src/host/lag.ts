@@ -66,6 +66,9 @@ function abandonedBy(group: GroupFacts): string[] | undefined {
   return read.size === 0 ? undefined : topicsOf(group).filter((topic) => !read.has(topic));
 }
 
+const isUnassigned = (group: GroupFacts): boolean =>
+  isConsuming(group.listing) && ifKnown(group.description)?.state === 'Stable' && assignedTo(group).length === 0;
+
 export async function readLogs(view: ClusterView, groups: readonly GroupFacts[]): Promise<Logs> {
   const names = [...new Set(groups.flatMap(topicsOf))];
   const topics = await readTopics(view, names);
@@ -220,6 +223,7 @@ export async function trackGroups(
       positions,
       abandoned,
       untracked: untracked[index],
+      isUnassigned: isUnassigned(groups[index]!),
       gap,
     });
   });

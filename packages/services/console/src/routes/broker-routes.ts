@@ -16,23 +16,9 @@ import { listQuery, loadPage } from './lists.ts';
 
 export const TIERING = 'remote.storage.enable';
 
-/** A broker may have the synonym of a `.ms` configuration in another unit, such as `log.retention.hours`. */
-function inheritedOf(synonyms: ConfigEntry['synonyms']): string | undefined {
-  const found = synonyms?.find(({ source }) => source !== 'DYNAMIC_TOPIC_CONFIG');
-  if (found?.value == null) return undefined;
-  const unitMs = found.name.endsWith('.hours') ? 3_600_000 : found.name.endsWith('.minutes') ? 60_000 : undefined;
-  return unitMs === undefined ? found.value : String(Math.max(-1, unitMs * Number(found.value)));
-}
-
 export const configsOf = (entries: readonly ConfigEntry[]): Config[] =>
   entries
-    .map(({ name, value, source, synonyms }) => ({
-      name,
-      value,
-      source,
-      isDefault: source === 'DEFAULT_CONFIG',
-      inherited: source === 'DYNAMIC_TOPIC_CONFIG' ? inheritedOf(synonyms) : undefined,
-    }))
+    .map(({ name, value, source }) => ({ name, value, source, isDefault: source === 'DEFAULT_CONFIG' }))
     .sort((a, b) => a.name.localeCompare(b.name));
 
 export async function describeBrokers(view: ClusterView): Promise<Omit<BrokerRow, 'disks' | 'isSilent'>[]> {

@@ -17,6 +17,7 @@ import { TOPIC_ORDERS } from '../core/list-orders.ts';
 import { sumOf } from '../core/paging.ts';
 import { type ClusterView, onlinePartitions } from '../host/cluster-view.ts';
 import { ConsoleError, partialResults, unlessKafkaError } from '../host/console-error.ts';
+import { readInherited } from '../host/inherited-configs.ts';
 import { readReassignments } from '../host/readings.ts';
 import { allTopics } from '../host/survey.ts';
 import { type Api, FLAG, typed } from './api.ts';
@@ -141,11 +142,12 @@ export function topicRoutes({ route }: Api): Route[] {
           await unlessKafkaError(view.admin.describeConfigs({ type: 'TOPIC', name }, { includeSynonyms: true }))
         )?.configs;
         const partitions = (await measure(view, [topic], [topic], valueIn(configs, TIERING) === 'true'))(topic);
+        const inherited = await readInherited(view, configs ?? []);
         return {
           ...rowOf(view, topic, partitions, configs),
           topicId: topic.topicId,
           partitions,
-          configs: configs && configsOf(configs),
+          configs: configs && configsOf(configs).map((one) => ({ ...one, inherited: inherited.get(one.name) })),
           operations: topic.authorizedOperations ?? [],
           maskedFields: [...cluster.masks.of(name)],
         };
@@ -179,7 +181,12 @@ export function topicRoutes({ route }: Api): Route[] {
     route('DELETE /topics/:topic', 'Deletes a topic', {}, ({ request, view, param, change }) => {
       // Old brokers have no topic IDs.
       const topicId = (request.query.get('topicId') ?? ZERO_UUID) as Uuid;
-      return change(undefined, () => view.admin.deleteTopics(topicId === ZERO_UUID ? param('topic') : { topicId }));
+      const named = (error: Error): never => {
+        throw Object.assign(error, { message: error.message.replace(topicId, param('topic')) });
+      };
+      return change(undefined, () =>
+        view.admin.deleteTopics(topicId === ZERO_UUID ? param('topic') : { topicId }).catch(named),
+      );
     }),
   ];
 }

@@ -130,6 +130,15 @@ export function groupFindings(group: GroupTrack, judgement: Judgement): Finding[
   const lag = describeLag(group, judgement);
   const loss = describeLoss(group, judgement);
   if (loss !== undefined) findings.push({ subject, link, ...loss });
+  if (group.isUnassigned)
+    findings.push({
+      severity: 'warning',
+      subject,
+      text: `The group ${subject} has members, but none of them has a partition.`,
+      plural: 'groups have members without any partition',
+      nextStep: 'Check the topics to which its consumers subscribe. They may be misspelled, deleted or forbidden.',
+      link,
+    });
   const untracked = describeUntracked(group);
   if (untracked !== undefined) findings.push({ subject, link, ...untracked });
   if (rebalancingMs !== undefined)

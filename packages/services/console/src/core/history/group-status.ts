@@ -110,6 +110,7 @@ export function judgeGroup(group: GroupTrack, rates: GroupRates, warningMs: numb
       catchUpMs: progress === 'catching-up' && lag !== undefined ? (1000 * lag) / -rates.lag! : undefined,
       stuckMs: late?.stuckMs,
       lostCount: aged.reduce((sum, { position }) => sum + lostIn(position), 0) || undefined,
+      isUnassigned: group.isUnassigned || undefined,
       untrackedCount: group.untracked?.length || undefined,
       unknownReason: unknown?.reason,
     },

@@ -22,6 +22,8 @@ export interface GroupSample {
   readonly positions: readonly PositionTrack[];
   /** The topics in which a stable group has offsets, but which none of its members reads. */
   readonly abandoned?: readonly string[] | undefined;
+  /** Whether the group is stable and has members, but none of them has a partition. */
+  readonly isUnassigned?: boolean | undefined;
   readonly untracked?: readonly UntrackedPartition[] | undefined;
   /** Why `positions` may be incomplete. */
   readonly gap: Unknown | undefined;
@@ -68,7 +70,7 @@ const merged = (older: readonly PositionTrack[], newer: readonly PositionTrack[]
 ];
 
 export function advanceGroup(before: GroupTrack | undefined, sample: GroupSample): GroupTrack {
-  const { groupId, state, epoch = before?.epoch, timeMs, positions, abandoned, untracked, gap } = sample;
+  const { groupId, state, epoch = before?.epoch, timeMs, positions, abandoned, untracked, isUnassigned, gap } = sample;
   const earlier = finderOf(before);
   let moved = 0;
   for (const position of positions) {
@@ -88,6 +90,7 @@ export function advanceGroup(before: GroupTrack | undefined, sample: GroupSample
     positions,
     abandoned,
     untracked,
+    isUnassigned,
     gap,
     remembered: gap === undefined ? positions : merged(before?.remembered ?? [], positions),
     consumed: (before?.consumed ?? 0) + moved,
