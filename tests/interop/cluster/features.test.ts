@@ -36,7 +36,7 @@ async function restart(s: ClusterSession): Promise<void> {
   }
 }
 
-test('upgrades and downgrades features like JVM Kafka', (t) =>
+test('upgrades and downgrades features like JVM Kafka', { timeout: 1_500_000 }, (t) =>
   compareClusters(
     t,
     [],
