@@ -63,7 +63,7 @@ test('Skarab and the JVM can continue each other’s cluster', async (t) => {
       // The JVM shut down cleanly, which fences its broker.
       brokers: ['1: fenced'],
       controllers: [1],
-      metadataVersion: 30,
+      metadataVersion: 33,
       users: ['alice'],
     });
     assert.equal(node.kraftVersion, 1);
