@@ -287,3 +287,17 @@ for (const [name, data, isReplaced] of [
     assert.equal(scene.partition(0).hasRecords, false);
     if (!isReplaced) assert.deepEqual(asked(scene.call()), ['0@13']);
   });
+
+test('a follower that lacks the last record does not end the check for a restore', () => {
+  const scene: Scene = new Scene(1, 5, { onReplaced: () => scene.events.push('replaced') });
+  scene.respond(scene.call(), [{ records: records(10, 3) }]);
+  scene.partition(0).takeFinished(3);
+  scene.call().onResponse(newFetchResponse({ errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND }), 0);
+  scene.respond(scene.call(), [{ preferredReadReplica: 2 }]);
+  scene.respond(scene.call(), [{ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE }]);
+  scene.nowMs = 1000;
+  const again = scene.call();
+  assert.equal(again.nodeId, 1);
+  scene.respond(again, [{ records: records(11, 4, 10, 1) }]);
+  assert.deepEqual(scene.events, ['replaced']);
+});

@@ -327,7 +327,12 @@ export class Fetcher {
     }
 
     if (hasTopic && recheck !== undefined) {
-      this.#onRechecked(requested, data, nowMs);
+      const isEmpty = !(data.records instanceof Uint8Array && data.records.length > 0);
+      if (isEmpty && nodeId !== leader.nodeId) {
+        // The follower may just lag, so only the leader can say that the record is gone.
+        partition.replica = undefined;
+        this.#retryLater(partition, nowMs);
+      } else this.#onRechecked(requested, data, nowMs);
       return;
     }
 
