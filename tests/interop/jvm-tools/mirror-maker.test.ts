@@ -5,6 +5,7 @@
  */
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { scratchDirectory, writeProperties } from '../harness.ts';
 import { JavaProcess } from './java-process.ts';
 import { compareWithJvm, type Session } from './transcript.ts';
@@ -69,7 +70,8 @@ async function hasCaughtUp(s: Session, records: number): Promise<boolean> {
 test('mirrors records and group offsets exactly once as with JVM Kafka', (t) => {
   const script = async (a: Session, b: Session): Promise<void> => {
     const file = await writeProperties(join(await scratchDirectory(t), 'mirror.properties'), mirrorProperties(a, b));
-    const mirror = (): JavaProcess => new JavaProcess(t, a.jvm, 'connect-mirror-maker', [file]);
+    const jvm = (await requireKafkaJvm(t, 'previous'))!;
+    const mirror = (): JavaProcess => new JavaProcess(t, jvm, 'connect-mirror-maker', [file]);
     const say = (part: string) =>
       a.tool('console-producer', '--topic orders --reader-property parse.key=true', {
         input: batch(part),

@@ -6,7 +6,7 @@ import { drillTwice } from './drill.ts';
 import { EACH_SECOND, fileOf, startSide } from './two-clusters.ts';
 
 test('two drills between JVM Kafka and Skarab leave each record once on both', { timeout: 600_000 }, async (t) => {
-  const jvm = await requireKafkaJvm(t);
+  const jvm = await requireKafkaJvm(t, 'previous');
   if (jvm === undefined) return;
 
   const [broker, b] = await Promise.all([

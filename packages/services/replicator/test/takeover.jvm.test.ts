@@ -48,7 +48,7 @@ const fileOf = (a: string, b: string): Record<string, string> => ({
 });
 
 test('each continues where the other has stopped, and the JVM reads our topics', { timeout: 600_000 }, async (t) => {
-  const jvm = await requireKafkaJvm(t);
+  const jvm = await requireKafkaJvm(t, 'previous');
   if (jvm === undefined) return;
 
   const directory = await mkdtemp(join(tmpdir(), 'mirror-'));

@@ -34,7 +34,7 @@ const options = parseOptions(process.argv.slice(2), new Date());
 const systems = options.systems.filter((name) => name === 'skarab' || name === 'jvm');
 const progress = new Progress(process.stderr);
 const demand = { skip: (reason?: string) => assert.fail(reason) };
-const [jvm, software] = [(await requireKafkaJvm(demand))!, (await requireThirdParty(demand, 'debezium'))!];
+const [jvm, software] = [(await requireKafkaJvm(demand, 'previous'))!, (await requireThirdParty(demand, 'debezium'))!];
 const jdbcSink = await runProgram(join(import.meta.dirname, 'install-jdbc-sink'), [], { timeoutMs: 600_000 });
 assert.equal(jdbcSink.code, 0, jdbcSink.stderr);
 
