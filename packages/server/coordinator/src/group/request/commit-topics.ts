@@ -58,6 +58,8 @@ export function checkCommitTopics<Partition extends { partitionIndex: number }>(
   return {
     accepted,
     withRejected: (committed) => {
+      // As in Kafka, a topic that the request repeats is repeated in the response unless something was rejected.
+      if (results.size === 0) return [...committed];
       for (const topic of committed) add(topic);
       return [...results.values()];
     },
