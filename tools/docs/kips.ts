@@ -23,7 +23,7 @@ export function renderKips(root: string): string {
     .filter((number) => !kipTable.some(([known]) => known === number))
     .sort((a, b) => a - b);
   if (unlisted.length > 0)
-    lines.push('', `Named in the sources as reference: ${unlisted.map((number) => `KIP-${number}`).join(', ')}.`);
+    throw new Error(`The sources name KIPs that tools/docs/kip-table.ts lacks: ${unlisted.join(', ')}`);
   return lines.join('\n') + '\n';
 }
 
