@@ -73,4 +73,5 @@ test('upgrades and downgrades features like JVM Kafka', { timeout: 1_500_000 }, 
       await describe(s, 'share.version', '0');
     },
     { formatOptions: ['--release-version', '3.9'] },
-  ));
+  ),
+);

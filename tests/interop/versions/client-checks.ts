@@ -53,7 +53,9 @@ export const CLIENT_CHECKS: Readonly<Record<string, Check>> = {
   async 'Share consumer'({ kafka, topic }) {
     await using admin = kafka.admin();
     // Kafka 3.9 rejects this too, but the error of the consumer is the one to check.
-    await admin.alterConfigs({ type: 'GROUP', name: topic, set: { 'share.auto.offset.reset': 'earliest' } }).catch(() => {});
+    await admin
+      .alterConfigs({ type: 'GROUP', name: topic, set: { 'share.auto.offset.reset': 'earliest' } })
+      .catch(() => {});
     await using consumer = kafka.shareConsumer({ groupId: topic, topics: topic, value: text });
     for await (const { value } of consumer) return assert.equal(value, 'first');
   },

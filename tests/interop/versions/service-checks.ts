@@ -130,7 +130,11 @@ export const SERVICE_CHECKS: Readonly<Record<string, Check>> = {
   },
 
   async Rebalancer({ bootstrapServers }) {
-    const { code, stdout, stderr } = await runProgram(SKARAB, ['rebalance', '--bootstrap-server', bootstrapServers, '--json', '--set', 'disk.capacity.threshold=1'], {});
+    const { code, stdout, stderr } = await runProgram(
+      SKARAB,
+      ['rebalance', '--bootstrap-server', bootstrapServers, '--json', '--set', 'disk.capacity.threshold=1'],
+      {},
+    );
     assert.equal(code, 0, stderr);
     assert.deepEqual(JSON.parse(stdout).moves, []);
   },
@@ -146,7 +150,11 @@ export const SERVICE_CHECKS: Readonly<Record<string, Check>> = {
   async Tools({ bootstrapServers, topic }) {
     for (const call of TOOL_CALLS) {
       const [name, ...args] = call.replaceAll('TOPIC', topic).split(' ');
-      const { code, stdout, stderr } = await runProgram(skarab.bin(name!), ['--bootstrap-server', bootstrapServers, ...args], {});
+      const { code, stdout, stderr } = await runProgram(
+        skarab.bin(name!),
+        ['--bootstrap-server', bootstrapServers, ...args],
+        {},
+      );
       assert.equal(code, 0, `${call}\n${stdout}${stderr}`);
       // Some of Kafka's tools report a failure with the exit code 0.
       assert.doesNotMatch(stdout + stderr, /^Error|\wException/m, call);

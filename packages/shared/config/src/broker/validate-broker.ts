@@ -34,7 +34,10 @@ function checkProtocols(config: ParsedBrokerConfig): void {
 
 function checkIds(config: ParsedBrokerConfig): void {
   if (config.nodeId === config.get('broker.id')) return;
-  throw ruleError('node.id', '`node.id` and `broker.id` must be set to the same value. `broker.id` is deprecated, please use `node.id` instead.');
+  throw ruleError(
+    'node.id',
+    '`node.id` and `broker.id` must be set to the same value. `broker.id` is deprecated, please use `node.id` instead.',
+  );
 }
 
 function checkLogs(config: ParsedBrokerConfig): void {
