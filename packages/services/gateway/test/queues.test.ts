@@ -100,7 +100,9 @@ test('records come back when a client is too late or its node ends', async () =>
 
 test('a queue works again after a failure, for clients that never pause', async () => {
   await broker.produce('jobs', { value: 'd' });
-  broker.faults.fail('ShareGroupHeartbeat', 'GROUP_AUTHORIZATION_FAILED');
+  broker.faults.fail('ShareGroupHeartbeat', 'GROUP_AUTHORIZATION_FAILED', {
+    when: ({ groupId }) => groupId.includes('late-permission'),
+  });
   assert.equal((await post(one, '/v1/topics/jobs/queues/late-permission/acquire?wait=5')).status, 403);
   await acquire(one, 'jobs/queues/late-permission', 1);
 });

@@ -123,6 +123,7 @@ test('broker formats its log directory only if --cluster-id is given', async (t)
     controllerListenerName: 'CONTROLLER',
     hasDynamicQuorum: true,
     ignoreFormatted: true,
+    isController: true,
     featureLevels: new Map(),
     unstableFeatureVersionsEnabled: false,
   });

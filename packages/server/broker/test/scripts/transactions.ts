@@ -418,4 +418,11 @@ export const transactionsScript: Script = {
     await markers(r);
     await listing(r);
   },
+  differences: [
+    {
+      title: 'committing instead',
+      reason: 'Kafka 4.4.0 returns INVALID_TXN_STATE; Skarab has the fix of 4.3.2 (KAFKA-20785)',
+      ours: 'EndTxn v5: { throttleTimeMs: 0, errorCode: 90, producerId: -1, producerEpoch: -1 }',
+    },
+  ],
 };

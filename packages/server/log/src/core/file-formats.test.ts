@@ -97,7 +97,7 @@ test('encodes and decodes the topic ID in partition.metadata', () => {
   const id = '5L6g3nShT-eMCtK--X86sw';
   assert.equal(text(encodePartitionMetadata(id)), `version: 0\ntopic_id: ${id}`);
   assert.equal(decodePartitionMetadata(encodePartitionMetadata(id), 'f'), id);
-  assert.equal(decodePartitionMetadata(Buffer.from(`version: 1\ntopic_id: ${id}\nmore: x\n`), 'f'), id);
+  assert.throws(() => decodePartitionMetadata(Buffer.from(`version: 1\ntopic_id: ${id}\n`), 'f'), /Unknown version 1/);
   assert.equal(decodePartitionMetadata(null, 'f'), null);
   for (const content of ['', 'version: 0', 'version: 0\ntopic_id: AAAAAAAAAAAAAAAAAAAAAA', 'version: 0\ntopic_id: x']) {
     assert.throws(() => decodePartitionMetadata(Buffer.from(content), 'f'), CorruptDataError);

@@ -41,7 +41,7 @@ export const groupDocumentation: Documentation<GroupConfigValues> = {
   'streams.num.standby.replicas': 'Number of standby copies of each stateful task on other members, for fast failover.',
   'streams.num.warmup.replicas': 'Maximum number of warm-up tasks of a streams group.',
   'streams.rack.aware.assignment.tags':
-    'Client tags that every member of a streams group should report. A member without them is warned; the sticky assignor ignores tags.',
+    'Client tags that every member of a streams group should report, or else it gets a warning; the sticky assignor ignores tags.',
   'streams.session.timeout.ms':
     'Milliseconds without a heartbeat after which a member is removed from its streams group.',
   'streams.task.offset.interval.ms': 'Milliseconds between two reports of changelog offsets by a streams group member.',

@@ -45,6 +45,8 @@ test('decodes the header of a request frame', () => {
   assert.deepEqual(decodeApiVersionsRequest(body, 3), {
     clientSoftwareName: 'librdkafka',
     clientSoftwareVersion: '2.0',
+    clusterId: null,
+    nodeId: -1,
   });
   body.expectEnd();
 });

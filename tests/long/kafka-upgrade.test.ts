@@ -4,11 +4,19 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Distribution, requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
-import { requireThirdParty } from '../harness.ts';
-import { describeUsers, leaderOf, mustRun, pollUntil, requireTools, startCluster, tryRun } from './harness.ts';
-import { NumberWriter } from './number-writer.ts';
-import { previousSkarab } from './previous-skarab.ts';
+import { type Distribution, requireKafkaJvm } from '../harness/kafka-jvm/jvm.ts';
+import {
+  describeUsers,
+  leaderOf,
+  mustRun,
+  pollUntil,
+  requireTools,
+  startCluster,
+  tryRun,
+} from '../interop/cluster/harness.ts';
+import { NumberWriter } from '../interop/cluster/number-writer.ts';
+import { previousSkarab } from '../interop/cluster/previous-skarab.ts';
+import { requireThirdParty } from '../interop/harness.ts';
 
 type Implementation = 'skarab' | 'jvm';
 
