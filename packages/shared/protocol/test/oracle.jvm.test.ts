@@ -19,7 +19,7 @@ test('reads, writes and rejects messages like Kafka', async (t) => {
   const oracle = await CodecOracle.start(jvm);
   t.after(() => oracle.close());
   const subjects = loadSubjects(jvm.libs);
-  assert.equal(subjects.length, 272);
+  assert.equal(subjects.length, 278);
   for (const subject of subjects) {
     const { low, high } = subject.schema.validVersions!;
     assert.equal(await checkSubject(subject, oracle, { seed: SEED, messages: 3 }), (high - low + 1) * 4);

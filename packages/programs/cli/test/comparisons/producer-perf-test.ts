@@ -39,7 +39,7 @@ test('kafka-producer-perf-test.sh prints what the JVM’s prints', (t) =>
           '',
         )
         .replace(/\s+/g, ' ')
-        .replace(/-- (?=\w)/g, '--')
+        .replace(/(?<=--(?:key-)?) (?=\w)/g, '')
         .replace(/usage: .*?(?=kafka-producer-perf-test: error)/, '')
         .replace(/\d+\.\d+ (?=records\/sec|MB\/sec|ms avg|ms max)/g, 'N ')
         .replace(/\d+ ms (?=[\d.]+th)/g, 'N ms ')

@@ -64,7 +64,7 @@ function addedConfigs(args: ConfigsArguments): Map<string, string> {
     const [name, value, ...more] = text.split(/\s*=\s*(?=[^\]]*(?:\[|$))/);
     if (value === undefined || more.length > 0)
       throw new StateError(
-        'requirement failed: Invalid entity config: all configs to be added must be in the format "key=val" or  "key=[val1,val2]" to group values which contain commas.',
+        'Invalid entity config: all configs to be added must be in the format "key=val" or  "key=[val1,val2]" to group values which contain commas.',
       );
     configs.set(name!.trim(), value.replace(/[[\]]/g, '').trim());
   }

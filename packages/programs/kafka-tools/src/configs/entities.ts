@@ -12,6 +12,7 @@ export interface SelectedEntities {
 }
 
 const ENTITY_TYPES = [
+  'broker-loggers',
   'topics',
   'clients',
   'users',
@@ -19,7 +20,6 @@ const ENTITY_TYPES = [
   'ips',
   'client-metrics',
   'groups',
-  'broker-loggers',
 ] as const;
 
 /**
