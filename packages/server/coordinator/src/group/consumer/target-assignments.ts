@@ -54,7 +54,9 @@ export class TargetAssignments {
       const fresh = new Set(after.get(topicId));
       for (const partition of old)
         if (!fresh.has(partition) && owners.get(partition) === memberId) owners.delete(partition);
-      for (const partition of fresh) if (!old.has(partition)) owners.set(partition, memberId);
+      // A load that runs beside compaction can miss the record in which the member gave a partition up. So a partition
+      // of its old target may have had another owner since. JVM Kafka assumes that it has not.
+      for (const partition of fresh) if (owners.get(partition) !== memberId) owners.set(partition, memberId);
       if (owners.size === 0) this.#owners.delete(topicId);
     }
   }
