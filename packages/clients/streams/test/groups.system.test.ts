@@ -87,6 +87,11 @@ test('discards the work of a member that the group has removed, and joins again'
   const member = await start(wordCount().app);
   await broker.produce('lines', lines('a b', 'a'));
   await untilLatest('counts', { a: '2', b: '1' });
+  // A heartbeat could keep the member in the group, or report its removal before it has any work to discard.
+  broker.faults.fail('StreamsGroupHeartbeat', 'COORDINATOR_LOAD_IN_PROGRESS', {
+    when: () => member.metric('thread.abort.total') === 0,
+    times: 1_000_000,
+  });
   await broker.clock.advance('1m', { keepMembers: false });
   await broker.produce('lines', lines('a b', 'a'));
   await untilLatest('counts', { a: '4', b: '2' });
