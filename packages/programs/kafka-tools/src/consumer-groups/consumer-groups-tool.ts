@@ -26,8 +26,7 @@ export const consumerGroupsTool: KafkaTool<OptionName> = {
     'skarab consumer-groups --bootstrap-server localhost:9092 --describe --all-groups',
     'skarab consumer-groups --bootstrap-server localhost:9092 --reset-offsets --group billing --topic orders --to-earliest --execute',
   ],
-  intro:
-    'This tool helps to list, describe, delete and manage the offsets of consumer groups.',
+  intro: 'This tool helps to list, describe, delete and manage the offsets of consumer groups.',
   options,
   check(args, { stderr }) {
     if (!args.has('validate-regex')) args.require('bootstrap-server');
