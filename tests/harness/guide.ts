@@ -64,7 +64,7 @@ export function readSteps(path: string): Step[] {
  * that machine.
  */
 const STAND_INS = {
-  ps: 'exec /bin/ps ww -s "$(cat "$HOME/.sessions")" -o pid=,args=',
+  ps: 'exec /bin/ps ww -s "$(cut -c2- "$HOME/.sessions")" -o pid=,args=',
   scp: `for target; do :; done; exec cp "\${@:1:$#-1}" "$HOME/../\${target/://}"`,
 };
 
@@ -130,10 +130,11 @@ export class Machine {
     // Write to a file, because a pipe would stay open for as long as a daemon runs.
     const log = openSync(`${script}.log`, 'w');
     const env = { ...process.env, HOME: this.home };
-    const shell = spawn('bash', [script], { cwd: this.home, env, detached: true, stdio: ['ignore', log, log] });
+    // The shell records its session itself, because its first command may already call `ps`.
+    const args = ['-c', 'printf ,%s $$ >> .sessions; exec bash "$0"', script];
+    const shell = spawn('bash', args, { cwd: this.home, env, detached: true, stdio: ['ignore', log, log] });
     closeSync(log);
     this.#sessions.push(shell.pid!);
-    writeFileSync(join(this.home, '.sessions'), this.#sessions.join(','));
 
     const printed = (): string => readFileSync(`${script}.log`, 'utf8');
     const failure = (what: string): string => `${section}: ${what}\n${commands}\nThe output was:\n${printed()}`;
