@@ -9,68 +9,100 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
  * Sends at a fixed rate, however slow the responses are, from one thread over one or more producers. Unless {@code
- * follow=false}, a consumer reads the records. Latencies count from a record's scheduled send time, so that a stall
- * shows in all records that it delays.
+ * follow=false}, consumers share the partitions and read the records. Latencies count from a record's scheduled send
+ * time, so that a stall shows in all records that it delays.
+ *
+ * <p>For {@code leadSeconds} before the measurement, the same load goes to all partitions. Then every client has
+ * connected to every leader, and every follower is fetching.
  */
 final class OpenLoop {
-    private static final long DRAIN_NANOS = 20_000_000_000L;
+    private static final long DRAIN_NANOS = 60_000_000_000L;
     private final Options o;
-    private final Latencies endToEnd = new Latencies();
-    private final Latencies acks = new Latencies();
+    private final int consumers;
+    private final Payloads payloads;
+    private final Workers workers = new Workers();
     private final AtomicLong failures = new AtomicLong();
     private final AtomicLong received = new AtomicLong();
     private final AtomicBoolean stop = new AtomicBoolean();
+    private volatile Latencies endToEnd = new Latencies();
+    private volatile Latencies acks = new Latencies();
+    private long sent;
 
     OpenLoop(Options o) {
         this.o = o;
+        consumers = o.text("follow", "true").equals("true") ? o.number("consumers", 1) : 0;
+        payloads = new Payloads(o.size());
     }
 
     Result run() throws Exception {
-        boolean isFollowed = o.text("follow", "true").equals("true");
-        long total = (long) (o.decimal("rate", 20_000) * o.decimal("seconds", 10));
-        Workers workers = new Workers();
+        double rate = o.decimal("rate", 20_000);
+        long total = (long) (rate * o.decimal("seconds", 10));
         try (Producers producers = new Producers(o, o.number("clients", 1))) {
-            if (isFollowed) {
-                CountDownLatch positioned = new CountDownLatch(1);
-                workers.start("follow", () -> follow(positioned));
-                positioned.await();
+            CountDownLatch positioned = new CountDownLatch(consumers);
+            for (int i = 0; i < consumers; i++) {
+                int index = i;
+                workers.start("follow-" + i, () -> follow(index, positioned));
             }
+            positioned.await();
+
+            send(producers, (long) (rate * o.decimal("leadSeconds", 0)), false);
+            awaitConsumers();
+            endToEnd = new Latencies();
+            acks = new Latencies();
+
             Driver.begin();
             long start = System.nanoTime();
-            send(producers, total);
-            long lastAck = System.nanoTime();
-            while (isFollowed && !workers.failed() && received.get() < total - failures.get() && System.nanoTime() - lastAck < DRAIN_NANOS) Thread.sleep(1);
-            double seconds = (lastAck - start) / 1e9;
+            long lastDue = send(producers, total, o.text("sticky", "false").equals("true"));
+            double seconds = (System.nanoTime() - start) / 1e9;
+            awaitConsumers();
+            double lagMs = (System.nanoTime() - lastDue) / 1e6;
             Driver.end();
+
             stop.set(true);
             workers.join();
-            Result result = new Result().put("records", total - failures.get()).put("bytes", (double) (total - failures.get()) * o.size())
-                .put("failures", failures.get()).put("seconds", seconds).put("ack", acks);
-            if (!isFollowed) return result;
-            if (received.get() < total - failures.get()) throw new IllegalStateException("received " + received + " of " + total);
-            return result.put("", endToEnd);
+            return new Result().put("records", total - failures.get()).put("bytes", (double) (total - failures.get()) * o.size())
+                .put("failures", failures.get()).put("seconds", seconds).put("lagMs", lagMs).put("ack", acks).put("", endToEnd);
         } finally {
             stop.set(true);
         }
     }
 
-    private void send(Producers producers, long total) {
-        Payloads payloads = new Payloads(o.size());
-        Pacer pacer = new Pacer(o.decimal("rate", 20_000));
-        for (long i = 0; i < total; i++) {
+    /**
+     * Sends records to the partitions in turn, or to those that the sticky partitioner chooses, and waits for their
+     * acknowledgements. Returns the time at which the last record was due.
+     */
+    private long send(Producers producers, long count, boolean isSticky) {
+        Pacer pacer = new Pacer(o.decimal("rate", 20_000), o.big("tickNanos", 1));
+        int partitions = o.partitions();
+        for (long i = 0; i < count; i++) {
             long due = pacer.await(i);
-            ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(o.topic(), (int) (i % o.partitions()), null, payloads.stamped(i, due));
+            Integer partition = isSticky ? null : (int) (i / producers.count() % partitions);
+            ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(o.topic(), partition, null, payloads.stamped(i, due));
             producers.get((int) (i % producers.count())).send(record, (metadata, error) -> {
                 if (error != null) failures.incrementAndGet();
                 else acks.add(System.nanoTime() - due);
             });
         }
         producers.flush();
+        sent += count;
+        return pacer.dueAt(count - 1);
     }
 
-    private void follow(CountDownLatch positioned) {
+    private void awaitConsumers() throws Exception {
+        long deadline = System.nanoTime() + DRAIN_NANOS;
+        while (consumers > 0 && received.get() < sent - failures.get()) {
+            if (workers.failed() || System.nanoTime() > deadline) {
+                stop.set(true);
+                workers.join();
+                throw new IllegalStateException("received " + received + " of " + sent);
+            }
+            Thread.sleep(1);
+        }
+    }
+
+    private void follow(int index, CountDownLatch positioned) {
         try (KafkaConsumer<byte[], byte[]> consumer = Clients.consumer(o)) {
-            Clients.toEnd(consumer, Clients.partitions(o, 0, 1));
+            Clients.toEnd(consumer, Clients.partitions(o, index, consumers));
             positioned.countDown();
             while (!stop.get()) {
                 for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(50))) {

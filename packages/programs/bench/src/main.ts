@@ -1,44 +1,20 @@
 /**
  * `npm run bench`: runs each scenario on all systems alternately. Progress goes to stderr, tables to stdout, and all
- * results to a JSON file.
- *
- * The file is written after every scenario, so an interrupted benchmark keeps its results. Exit code 1 if a run failed.
+ * results to a JSON file. Exit code 1 if a run failed.
  */
 
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { Progress } from '@skarab/command-line';
-import { now } from '@skarab/load';
 import { ClientBench } from './clients/client-bench.ts';
 import { clientCases } from './clients/client-cases.ts';
 import { gatewayCases, measureGateway } from './gateway/gateway-bench.ts';
 import { type BenchOptions, parseOptions, usage } from './options.ts';
 import { measureRebalancer } from './rebalancer/rebalancer-bench.ts';
-import { type Report, type Run, reportAsJson, type ScenarioInfo } from './report/report.ts';
-import { runLine } from './report/run-line.ts';
-import { renderOverview, renderScenario } from './report/table.ts';
-import { type RunningLoads, startLoads, warmUp } from './runner/load-processes.ts';
-import { describeMachine } from './runner/machine.ts';
-import { runLifecycle } from './runner/run-lifecycle.ts';
-import { runLoad } from './runner/run-load.ts';
-import { ServerPool } from './runner/server-pool.ts';
-import { scenarios, selectByName, selectScenarios } from './scenarios/catalogue.ts';
-import type { Scenario } from './scenarios/scenario.ts';
-import { systemOf } from './systems/catalogue.ts';
-import { JvmInstallation } from './systems/jvm-installation.ts';
-import {
-  connectProgram,
-  consoleProgram,
-  describeSkarab,
-  imagesProgram,
-  streamsProgram,
-  tieringProgram,
-} from './systems/repository.ts';
-import type { SystemUnderTest } from './systems/system.ts';
-
-const QUICK_NOTE =
-  'This was a quick run. Its servers had little warm-up, which hurts the JVM more than Skarab: quote results only from a full run.';
+import { Bench } from './runner/bench.ts';
+import { DEFAULT_SECONDS, scenarios, selectByName, selectScenarios } from './scenarios/catalogue.ts';
+import { connectProgram, consoleProgram, imagesProgram, streamsProgram, tieringProgram } from './systems/repository.ts';
 
 const print = (lines: readonly string[]): void => void process.stdout.write(lines.map((line) => `${line}\n`).join(''));
 
@@ -46,89 +22,6 @@ function createWorkDirectory(options: BenchOptions): string {
   const directory = mkdtempSync(join(resolve(options.workDirectory), 'skarab-bench-'));
   process.once('exit', () => rmSync(directory, { recursive: true, force: true, maxRetries: 3 }));
   return directory;
-}
-
-class Bench {
-  readonly #options: BenchOptions;
-  readonly #progress: Progress;
-  readonly #workDirectory: string;
-  readonly #servers: ServerPool;
-  readonly #runs: Run[] = [];
-  readonly #done: ScenarioInfo[] = [];
-  readonly #startedAt = new Date();
-  readonly #start = now();
-
-  constructor(options: BenchOptions, progress: Progress) {
-    this.#options = options;
-    this.#progress = progress;
-    this.#workDirectory = createWorkDirectory(options);
-    this.#servers = new ServerPool(this.#workDirectory);
-  }
-
-  /** Runs the scenarios. Resolves with true if no run failed. */
-  async run(selected: readonly Scenario[]): Promise<boolean> {
-    this.#progress.print(`skarab runs from ${describeSkarab()}`);
-    this.#progress.print('preparing JVM Kafka, the Java driver and the raw load generator');
-    const installation = await JvmInstallation.open();
-    const systems = this.#options.systems.map((name) => systemOf(name, installation));
-    const loads = await startLoads(installation);
-
-    try {
-      await warmUp(loads, this.#workDirectory, this.#options.isQuick ? 1 : 5);
-      for (const [index, scenario] of selected.entries()) {
-        this.#progress.print(`${scenario.name} (${index + 1} of ${selected.length}): ${scenario.about}`);
-        await this.#runScenario(scenario, systems, loads);
-        this.#done.push(scenario);
-        this.#save();
-        print(renderScenario(scenario, this.#options.systems, this.#runs));
-      }
-      print(renderOverview(this.#report()));
-      if (this.#options.isQuick) print([QUICK_NOTE, '']);
-    } finally {
-      await this.#servers.discardAll();
-      await loads.close();
-    }
-
-    return this.#runs.every(({ error }) => error === undefined);
-  }
-
-  async #runScenario(scenario: Scenario, systems: readonly SystemUnderTest[], loads: RunningLoads): Promise<void> {
-    const { runSize } = this.#options;
-    const capable = systems.filter(({ storesRecords }) => storesRecords || !scenario.needsStorage);
-    const onRun = (run: Run): void => {
-      this.#runs.push(run);
-      this.#progress.print(runLine(scenario, run));
-    };
-    if (scenario.kind === 'load') {
-      const onWarm = ({ name }: SystemUnderTest, runs: number, hasSettled: boolean): void =>
-        this.#progress.print(
-          `${scenario.name} ${name} is ${hasSettled ? 'warm' : 'STILL IMPROVING'} after ${runs} runs`,
-        );
-      await runLoad(scenario, capable, { servers: this.#servers, loads, runSize, onRun, onWarm });
-      return;
-    }
-    await this.#servers.discardAll();
-    await runLifecycle(scenario, capable, { workDirectory: this.#workDirectory, loads, runSize }, onRun);
-  }
-
-  #save(): void {
-    const file = resolve(this.#options.jsonFile);
-    mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, reportAsJson(this.#report()));
-  }
-
-  #report(): Report {
-    const { runSize, isQuick, systems } = this.#options;
-    return {
-      startedAt: this.#startedAt.toISOString(),
-      seconds: Math.round((now() - this.#start) / 1000),
-      machine: describeMachine(this.#workDirectory),
-      settings: { skarab: describeSkarab(), quick: isQuick, ...runSize },
-      systems,
-      scenarios: this.#done.map(({ name, about, metrics }) => ({ name, about, metrics })),
-      runs: this.#runs,
-    };
-  }
 }
 
 /**
@@ -152,8 +45,9 @@ async function main(): Promise<void> {
   }
 
   if (options.list) {
-    print(scenarios.map(({ name, set, about }) => `${name.padEnd(26)} ${set.padEnd(6)} ${about}`));
-    print(clientCases.map(({ name, about }) => `${name.padEnd(26)} client ${about}`));
+    for (const { name, set, about } of scenarios)
+      print([`${name.padEnd(26)} ${(DEFAULT_SECONDS.has(name) ? 'default' : set).padEnd(7)} ${about}`]);
+    print(clientCases.map(({ name, about }) => `${name.padEnd(26)} client  ${about}`));
     print(gatewayCases.map(({ name, about }) => `${name.padEnd(26)} gateway ${about}`));
     return;
   }
@@ -184,8 +78,8 @@ async function main(): Promise<void> {
     return;
   }
 
-  const selected = selectScenarios(scenarios, options.scenarios, options.isQuick);
-  const hasSucceeded = await new Bench(options, progress).run(selected);
+  const selected = selectScenarios(options.scenarios ?? (options.runsAll ? 'all' : 'default'));
+  const hasSucceeded = await new Bench(options, progress, createWorkDirectory(options)).run(selected, print);
   progress.print(`all results: ${resolve(options.jsonFile)}`);
   if (!hasSucceeded) process.exitCode = 1;
 }

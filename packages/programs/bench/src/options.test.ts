@@ -4,22 +4,27 @@ import { parseOptions } from './options.ts';
 
 const at = new Date('2026-01-02T03:04:05.678Z');
 
-test('the default is all systems, and two systems with --quick', () => {
-  const full = parseOptions([], at);
-  assert.deepEqual(full.systems, ['skarab', 'jvm', 'jvm-256m', 'null']);
-  assert.deepEqual([full.isQuick, full.runSize.freshServers, full.scenarios], [false, true, undefined]);
-  assert.match(full.jsonFile, /bench-results[/\\]2026-01-02T03-04-05-678Z\.json$/);
-  const quick = parseOptions(['--quick'], at);
-  assert.deepEqual([quick.systems, quick.runSize.freshServers], [['skarab', 'jvm'], false]);
+test('only the default run has a time limit, which is less than 20 minutes', () => {
+  const options = parseOptions([], at);
+  assert.deepEqual([options.systems, options.scenarios], [['skarab', 'jvm'], undefined]);
+  assert.ok(options.limitSeconds < 1200);
+  assert.match(options.jsonFile, /bench-results[/\\]2026-01-02T03-04-05-678Z\.json$/);
+  for (const args of [['--all'], ['--scenario', 'production'], ['--rounds', '20']])
+    assert.equal(parseOptions(args, at).limitSeconds, Number.POSITIVE_INFINITY);
 });
 
-test('options override the defaults of both', () => {
+test('the benchmarks of other parts have three rounds of five seconds', () => {
+  const { rounds, lifecycleRounds, seconds } = parseOptions(['--tiered'], at).runSize;
+  assert.deepEqual([rounds, lifecycleRounds, seconds], [3, 3, 5]);
+});
+
+test('options override the defaults', () => {
   const options = parseOptions(
     ['--quick', '--systems', 'null,jvm', '--scenario', 'a,b*', '--rounds', '5', '--seconds', '0.2', '--json', 'x.json'],
     at,
   );
   assert.deepEqual([options.systems, options.scenarios, options.jsonFile], [['null', 'jvm'], ['a', 'b*'], 'x.json']);
-  assert.deepEqual([options.runSize.rounds, options.runSize.seconds, options.runSize.warmupSeconds], [5, 0.2, 0.2]);
+  assert.deepEqual([options.runSize.rounds, options.runSize.seconds], [5, 0.2]);
 });
 
 test('throws an error that names the wrong option', () => {

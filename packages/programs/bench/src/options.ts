@@ -10,9 +10,14 @@ import { resultsDirectory } from './systems/repository.ts';
 
 export interface BenchOptions {
   readonly systems: readonly SystemName[];
-  /** Name patterns, where `*` matches any characters. Undefined selects the scenarios of the quick or the full run. */
+  /**
+   * Name patterns, where `*` matches any characters. Undefined selects the scenarios of the default or the full run.
+   */
   readonly scenarios: readonly string[] | undefined;
+  readonly runsAll: boolean;
   readonly isQuick: boolean;
+  /** The time for all scenarios together. It is infinite except in the default run. */
+  readonly limitSeconds: number;
   /** Compares client libraries instead of brokers. */
   readonly comparesClients: boolean;
   /** Measures `skarab gateway`. */
@@ -40,6 +45,9 @@ export interface BenchOptions {
 
 export const usage = `Usage: npm run bench -- [options]
 
+Without options, it compares Skarab with JVM Kafka in the default scenarios, which takes at most 20 minutes.
+
+  --all              run the full catalogue of scenarios; about four hours
   --clients          compare client libraries for Node.js, on the first of the systems; about half an hour
   --gateway          measure skarab gateway: writing records, and open event streams; about six minutes
   --rebalancer       measure proposals for large invented clusters, and the start of the service; about two minutes
@@ -50,40 +58,48 @@ export const usage = `Usage: npm run bench -- [options]
   --images           measure size, start and memory of the executable and the image, beside JVM Kafka in an image; about four minutes
   --proxy COMMAND    with --gateway: also measure another REST proxy, which this shell command starts at 127.0.0.1:18083 for the brokers in
                      KAFKA_BOOTSTRAP_SERVERS
-  --quick            run some of the scenarios, without cold runs; takes at most three minutes
-  --keep-servers     use the same servers for consecutive scenarios; this saves most of the warm-up, but has no cold runs
+  --quick            a smoke test with short runs and almost no warm-up; about five minutes
   --scenario A,B     run only these scenarios; * matches any characters
-  --systems A,B      any of ${systemNames.join(', ')}; default: all but skarab-*, with --quick: skarab,jvm
-  --rounds N         measured runs per scenario and system; default 3, with --quick 2 (1 if the scenario starts servers itself)
-  --seconds N        length of a measured run; default 5, with --quick 1.2
+  --systems A,B      any of ${systemNames.join(', ')}; the first is compared with the others; default: skarab,jvm
+  --rounds N         measured runs per scenario and system; default: up to 12, with --all 6, with --quick 1, in the other benchmarks 3
+  --seconds N        length of a run, which latency scenarios double; default: 2, with --quick 1.2, in the other benchmarks 5
   --work DIR         parent of the servers' data directories; default: the system's temporary directory
   --json FILE        write all results to FILE; default bench-results/TIME.json
   --list             list the scenarios and exit
 `;
 
-const FULL: RunSize = {
-  seconds: 5,
-  warmupSeconds: 5,
-  maxWarmups: 36,
-  awaitsMinWarmup: true,
-  rounds: 3,
-  lifecycleRounds: 3,
-  fillBytes: 1_000_000_000,
-  pauseMs: 1000,
-  freshServers: true,
-};
+/** This leaves half a minute of the 20 minutes for the build, and for a last round that is slow. */
+const LIMIT_SECONDS = 1170;
 
+const DEFAULT: RunSize = {
+  seconds: 2,
+  maxWarmups: 40,
+  awaitsMinWarmup: true,
+  rounds: 12,
+  lifecycleRounds: 6,
+  fillBytes: 1_000_000_000,
+};
+const ALL: RunSize = { ...DEFAULT, rounds: 6, lifecycleRounds: 4 };
 const QUICK: RunSize = {
   seconds: 1.2,
-  warmupSeconds: 0.5,
-  maxWarmups: 2,
+  maxWarmups: 1,
   awaitsMinWarmup: false,
-  rounds: 2,
+  rounds: 1,
   lifecycleRounds: 1,
   fillBytes: 200_000_000,
-  pauseMs: 100,
-  freshServers: false,
 };
+/** The benchmarks of the other parts report medians, and need fewer rounds. */
+const OTHER: RunSize = { ...DEFAULT, seconds: 5, rounds: 3, lifecycleRounds: 3 };
+const OTHER_BENCHMARKS = [
+  'clients',
+  'gateway',
+  'rebalancer',
+  'console',
+  'streams',
+  'connect',
+  'tiered',
+  'images',
+] as const;
 
 /**
  * Parses the arguments.
@@ -104,7 +120,7 @@ export function parseOptions(args: readonly string[], now: Date): BenchOptions {
       images: { type: 'boolean', default: false },
       proxy: { type: 'string' },
       quick: { type: 'boolean', default: false },
-      'keep-servers': { type: 'boolean', default: false },
+      all: { type: 'boolean', default: false },
       scenario: { type: 'string' },
       systems: { type: 'string' },
       rounds: { type: 'string' },
@@ -116,7 +132,11 @@ export function parseOptions(args: readonly string[], now: Date): BenchOptions {
     },
   });
 
-  const base = values.quick ? QUICK : FULL;
+  const isOther = OTHER_BENCHMARKS.some((name) => values[name]);
+  const unhurried = isOther ? OTHER : values.all ? ALL : DEFAULT;
+  const base = values.quick ? QUICK : unhurried;
+  const isDefaultRun =
+    base === DEFAULT && (values.scenario ?? values.rounds ?? values.seconds ?? values.systems) === undefined;
   const rounds = parsePositive('--rounds', values.rounds, base.rounds);
   if (!Number.isInteger(rounds)) throw new Error(`--rounds must be an integer, not '${values.rounds}'`);
 
@@ -124,9 +144,11 @@ export function parseOptions(args: readonly string[], now: Date): BenchOptions {
   const seconds = parsePositive('--seconds', values.seconds, base.seconds);
 
   return {
-    systems: values.systems === undefined ? defaultSystems(values.quick) : parseSystems(values.systems),
+    systems: parseSystems(values.systems ?? 'skarab,jvm'),
     scenarios: values.scenario?.split(','),
+    runsAll: values.all,
     isQuick: values.quick,
+    limitSeconds: isDefaultRun ? LIMIT_SECONDS : Number.POSITIVE_INFINITY,
     comparesClients: values.clients,
     measuresGateway: values.gateway,
     measuresRebalancer: values.rebalancer,
@@ -136,23 +158,13 @@ export function parseOptions(args: readonly string[], now: Date): BenchOptions {
     measuresTiering: values.tiered,
     measuresImages: values.images,
     proxyCommand: values.proxy,
-    runSize: {
-      ...base,
-      rounds,
-      lifecycleRounds,
-      seconds,
-      warmupSeconds: Math.min(base.warmupSeconds, seconds),
-      freshServers: base.freshServers && !values['keep-servers'],
-    },
+    runSize: { ...base, rounds, lifecycleRounds, seconds },
     jsonFile: values.json ?? join(resultsDirectory, `${now.toISOString().replaceAll(/[:.]/g, '-')}.json`),
     workDirectory: values.work ?? tmpdir(),
     list: values.list,
     help: values.help,
   };
 }
-
-const defaultSystems = (isQuick: boolean): readonly SystemName[] =>
-  isQuick ? ['skarab', 'jvm'] : systemNames.filter((name) => !name.startsWith('skarab-'));
 
 function parseSystems(text: string): SystemName[] {
   return text.split(',').map((name) => {

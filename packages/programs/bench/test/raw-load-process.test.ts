@@ -8,24 +8,33 @@ import { type TestContext, test } from 'node:test';
 import { LineProcess } from '../src/process/line-process.ts';
 import type { Run } from '../src/report/report.ts';
 import { runLifecycle } from '../src/runner/run-lifecycle.ts';
-import { runLoad } from '../src/runner/run-load.ts';
+import { LoadRunner } from '../src/runner/run-load.ts';
 import { ServerPool } from '../src/runner/server-pool.ts';
-import { scenarios, selectScenarios } from '../src/scenarios/catalogue.ts';
-import type { RunSize } from '../src/scenarios/scenario.ts';
+import { selectScenarios } from '../src/scenarios/catalogue.ts';
+import type { LoadScenario, RunSize } from '../src/scenarios/scenario.ts';
 import { nullSystem } from '../src/systems/catalogue.ts';
 import { rawLoadProgram } from '../src/systems/repository.ts';
+import { ONE_NODE } from '../src/systems/server-kind.ts';
+import type { SystemUnderTest } from '../src/systems/system.ts';
 
 const runSize: RunSize = {
   seconds: 0.2,
-  warmupSeconds: 0.1,
   maxWarmups: 1,
   awaitsMinWarmup: false,
   rounds: 2,
   lifecycleRounds: 2,
   fillBytes: 2_000_000,
-  pauseMs: 1,
-  freshServers: false,
 };
+
+const NEVER = Number.POSITIVE_INFINITY;
+
+async function runLoad(scenario: LoadScenario, system: SystemUnderTest, servers: ServerPool, raw: LineProcess) {
+  const runs: Run[] = [];
+  const listeners = { onRun: (run: Run) => void runs.push(run), onWarmupRun: () => {}, onNotWarm: () => {} };
+  const context = { servers, loads: { raw, driver: raw }, runSize, deadlineMs: NEVER, ...listeners };
+  await new LoadRunner(scenario, context).run([system]);
+  return runs;
+}
 
 async function setUp(t: TestContext): Promise<{ servers: ServerPool; raw: LineProcess; workDirectory: string }> {
   const workDirectory = mkdtempSync(join(tmpdir(), 'bench-test-'));
@@ -33,7 +42,7 @@ async function setUp(t: TestContext): Promise<{ servers: ServerPool; raw: LinePr
   const raw = await LineProcess.start('raw load', { program: process.execPath, args: [rawLoadProgram] });
   t.after(async () => {
     await raw.close();
-    await servers.discardAll();
+    await servers.keepOnly(undefined);
     rmSync(workDirectory, { recursive: true });
   });
   return { servers, raw, workDirectory };
@@ -42,21 +51,38 @@ async function setUp(t: TestContext): Promise<{ servers: ServerPool; raw: LinePr
 test('raw loads run on the null broker', async (t) => {
   const { servers, raw } = await setUp(t);
   const runs: Run[] = [];
-  for (const scenario of selectScenarios(scenarios, ['raw-produce-64k-4conn', 'raw-fetch-16k-1conn'], true)) {
+  for (const scenario of selectScenarios(['raw-produce-64k-4conn', 'raw-fetch-16k-1conn'])) {
     if (scenario.kind !== 'load') throw new Error('not a load');
-    const context = { servers, loads: { raw, driver: raw }, runSize, onRun: (run: Run) => void runs.push(run) };
-    await runLoad(scenario, [nullSystem], context);
+    runs.push(...(await runLoad(scenario, nullSystem, servers, raw)));
   }
   assert.deepEqual(
-    runs.map(({ scenario, system, warmth, round, error }) => [scenario, system, warmth, round, error]),
+    runs.map(({ scenario, system, round, error }) => [scenario, system, round, error]),
     ['raw-produce-64k-4conn', 'raw-fetch-16k-1conn'].flatMap((name) =>
-      [1, 2].map((round) => [name, 'null', 'warm', round, undefined]),
+      [1, 2].map((round) => [name, 'null', round, undefined]),
     ),
   );
   for (const { measurement } of runs) {
     assert.ok((measurement.requests ?? 0) > 0 && (measurement.mbPerSecond ?? 0) > 0);
     assert.ok((measurement.p50Ms ?? 0) > 0 && (measurement.p99Ms ?? 0) >= (measurement.p50Ms ?? 0));
   }
+});
+
+test('a run with a fault has no results, and the next round uses the same server', async (t) => {
+  const { servers, raw } = await setUp(t);
+  const pids = new Set<number>();
+  const lags = [900, 1];
+  const scenario: LoadScenario = {
+    ...(selectScenarios(['production'])[0] as LoadScenario),
+    server: ONE_NODE,
+    run: async ({ server }) => {
+      pids.add(server.pids[0]!);
+      return { p50Ms: 5, lagMs: lags.shift()! };
+    },
+  };
+
+  const [late, inTime] = await runLoad(scenario, nullSystem, servers, raw);
+  assert.match(late!.error!, /the rate was not sustained/);
+  assert.deepEqual([late!.measurement, inTime!.measurement, pids.size], [{}, { p50Ms: 5, lagMs: 1 }, 1]);
 });
 
 test('a load process reports errors and accepts further loads', async (t) => {
@@ -72,12 +98,13 @@ test('if a server does not start, the run fails and the other systems continue',
   const broken = { ...nullSystem, startCommand: () => ({ program: process.execPath, args: ['-e', 'throw "no"'] }) };
   const runs: Run[] = [];
   const onRun = (run: Run): void => void runs.push(run);
-  const [load] = selectScenarios(scenarios, ['raw-produce-64k-4conn'], true);
-  const [lifecycle] = selectScenarios(scenarios, ['cold-start'], true);
+  const [load] = selectScenarios(['raw-produce-64k-4conn']);
+  const [lifecycle] = selectScenarios(['cold-start']);
   if (load?.kind !== 'load' || lifecycle?.kind !== 'lifecycle') throw new Error('unexpected kind of scenario');
 
-  await runLoad(load, [broken], { servers, loads: { raw, driver: raw }, runSize, onRun });
-  await runLifecycle(lifecycle, [broken, nullSystem], { workDirectory, loads: { raw, driver: raw }, runSize }, onRun);
+  runs.push(...(await runLoad(load, broken, servers, raw)));
+  const context = { workDirectory, loads: { raw, driver: raw }, runSize };
+  await runLifecycle(lifecycle, [broken, nullSystem], context, NEVER, onRun);
   assert.deepEqual(
     runs.map(({ scenario, error }) => [scenario, error?.split('\n')[0]]),
     [

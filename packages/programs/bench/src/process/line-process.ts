@@ -61,6 +61,10 @@ export class LineProcess {
     return started;
   }
 
+  get hasEnded(): boolean {
+    return this.#ended !== undefined;
+  }
+
   /**
    * Runs a load and resolves with its result. Kills the process if the load takes longer than `timeoutMs`.
    *

@@ -18,12 +18,6 @@ export function cpuSecondsOf(pid: number): number | undefined {
   return stat === undefined ? undefined : cpuSecondsIn(stat);
 }
 
-/** Like `cpuSecondsOf`, for the main thread alone: the event loop of Node.js. */
-export function mainThreadSecondsOf(pid: number): number | undefined {
-  const stat = readProc(`/proc/${pid}/task/${pid}/stat`);
-  return stat === undefined ? undefined : cpuSecondsIn(stat);
-}
-
 /** Adds utime and stime, fields 14 and 15. Field 2, the program's name in parentheses, can contain any character. */
 export function cpuSecondsIn(stat: string): number | undefined {
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');

@@ -2,36 +2,30 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { renderGrid } from './grid.ts';
 import { formatValue, metrics } from './metrics.ts';
-import { type Report, type Run, reportAsJson } from './report.ts';
+import type { Run, ScenarioResult } from './report.ts';
 import { formatRatio, renderOverview, renderScenario } from './table.ts';
 
-const run = (system: string, warmth: Run['warmth'], round: number, recordsPerSecond: number, p99Ms?: number): Run => ({
+const run = (system: string, round: number, recordsPerSecond: number): Run => ({
   scenario: 'produce',
   system,
-  warmth,
   round,
-  measurement: { recordsPerSecond, ...(p99Ms === undefined ? {} : { p99Ms }) },
+  measurement: { recordsPerSecond },
 });
 
-const info = { name: 'produce', about: 'Produces.', metrics: ['recordsPerSecond', 'p99Ms'] as const };
-
-const report: Report = {
-  startedAt: '2026-01-01T00:00:00.000Z',
-  seconds: 12,
-  machine: { cpus: 2 },
-  settings: { quick: true },
-  systems: ['skarab', 'jvm', 'null'],
-  scenarios: [info],
+const result: ScenarioResult = {
+  name: 'produce',
+  about: 'Produces.',
+  metrics: ['recordsPerSecond', 'p99Ms'],
   runs: [
-    run('skarab', 'warm', 1, 1_500_000, 4),
-    run('jvm', 'warm', 1, 1_000_000, 2),
-    run('null', 'warm', 1, 3_000_000),
-    run('skarab', 'warm', 2, 1_700_000, 4),
-    run('jvm', 'warm', 2, 1_000_000, 2),
-    { scenario: 'produce', system: 'jvm', warmth: 'warm', round: 3, measurement: {}, error: 'gone' },
-    run('skarab', 'cold', 1, 950, 40.26),
+    ...[1, 2, 3, 4, 5].map((round) => run('skarab', round, 150 * round)),
+    { scenario: 'produce', system: 'jvm', round: 1, measurement: {}, error: 'gone' },
+    ...[2, 3, 4, 5].map((round) => run('jvm', round, 100 * round)),
+    run('null', 1, 3000),
   ],
+  warmupRuns: [],
+  notWarm: ['jvm'],
 };
+const systems = ['skarab', 'jvm', 'null'];
 
 test('values have three digits, and k or M from 10,000 on', () => {
   assert.deepEqual([0, 0.0123, 0.4, 1.234, 42.25, 512.4, 4200, 10_500, 508_123, 2_100_000].map(formatValue), [
@@ -58,58 +52,29 @@ test('a table pads its cells by code points', () => {
   );
 });
 
-test('a ratio has a + if Skarab is better and a − if it is worse', () => {
-  assert.equal(formatRatio(metrics.recordsPerSecond, 1.5), '1.50× +');
-  assert.equal(formatRatio(metrics.recordsPerSecond, 0.5), '0.500× −');
-  assert.equal(formatRatio(metrics.p99Ms, 0.5), '0.500× +');
-  assert.equal(formatRatio(metrics.p99Ms, 250), '250× −');
-  assert.equal(formatRatio(metrics.p99Ms, 1.01), '1.01×  ');
-  assert.equal(formatRatio(metrics.clientCores, 3), '3.00×  ');
+test('a win has a +, and a loss a −', () => {
+  assert.equal(formatRatio(metrics.recordsPerSecond, { value: 1.5, interval: [1.2, 1.9] }), '1.50× (1.20…1.90) +');
+  assert.equal(formatRatio(metrics.p99Ms, { value: 1.5, interval: [1.2, 1.9] }), '1.50× (1.20…1.90) −');
+  assert.equal(formatRatio(metrics.p99Ms, { value: 1.5, interval: [0.9, 2.5] }), '1.50× (0.90…2.50)  ');
   assert.equal(formatRatio(metrics.p99Ms, undefined), '');
 });
 
-test('renders a scenario with spreads, ratios and failures', () => {
-  assert.deepEqual(renderScenario(info, report.systems, report.runs), [
+test('a scenario has spreads, failures, and ratios of the rounds that both systems completed', () => {
+  assert.deepEqual(renderScenario(result, systems), [
     '### produce',
     '',
     'Produces.',
     '',
-    '|                 |              skarab |                 jvm |  null | skarab/jvm |',
-    '| --------------- | ------------------: | ------------------: | ----: | ---------: |',
-    '| records/s, cold |                 950 |                     |       |            |',
-    '| p99 ms, cold    |                40.3 |                     |       |            |',
-    '| records/s, warm | 1.60M (1.50M…1.70M) | 1.00M (1.00M…1.00M) | 3.00M |    1.60× + |',
-    '| p99 ms, warm    |    4.00 (4.00…4.00) |    2.00 (2.00…2.00) |       |    2.00× − |',
-    'FAILED jvm warm 3: gone',
+    '|           |        skarab |           jvm | null |   skarab/jvm (95 %) |',
+    '| --------- | ------------: | ------------: | ---: | ------------------: |',
+    '| records/s | 450 (150…750) | 350 (200…500) | 3000 | 1.50× (1.50…1.50) + |',
+    'NOT WARM jvm: the warm-up ended before its CPU time had settled',
+    'FAILED jvm 1: gone',
     '',
   ]);
 });
 
 test('the overview has the first metric of every scenario', () => {
-  assert.deepEqual(renderOverview(report), [
-    '## Overview',
-    '',
-    '| scenario |          metric | skarab |   jvm |  null | skarab/jvm |',
-    '| -------- | --------------: | -----: | ----: | ----: | ---------: |',
-    '| produce  | records/s, warm |  1.60M | 1.00M | 3.00M |    1.60× + |',
-    '',
-  ]);
-});
-
-test('the JSON report has spreads, ratios and all runs', () => {
-  const parsed = JSON.parse(reportAsJson(report)) as { summary: unknown[]; runs: unknown[]; machine: unknown };
-  assert.deepEqual(parsed.machine, { cpus: 2 });
-  assert.equal(parsed.runs.length, report.runs.length);
-  assert.deepEqual(parsed.summary[2], {
-    scenario: 'produce',
-    warmth: 'warm',
-    metric: 'recordsPerSecond',
-    unit: '/s',
-    systems: {
-      skarab: { count: 2, min: 1_500_000, median: 1_600_000, max: 1_700_000 },
-      jvm: { count: 2, min: 1_000_000, median: 1_000_000, max: 1_000_000 },
-      null: { count: 1, min: 3_000_000, median: 3_000_000, max: 3_000_000 },
-    },
-    ratios: { jvm: 1.6, null: 1_600_000 / 3_000_000 },
-  });
+  const overview = renderOverview({ systems, scenarios: [result] });
+  assert.match(overview[4]!, /^\| produce \(FAILED runs\) \| records\/s \| 450 .* 1\.50× /);
 });

@@ -1,20 +1,14 @@
 /**
- * The report of a benchmark: its runs, their summaries, and the JSON file.
+ * The report of a benchmark, which is also its JSON file.
  */
-import { ratioOf, type Summary, summarize } from '../stats/summary.ts';
-import { type Measurement, type MetricName, metrics } from './metrics.ts';
-
-/**
- * State of the server before a run: just started (cold), after unmeasured warm-up runs (warm), or started by the run
- * itself (once).
- */
-export type WarmupState = 'cold' | 'warm' | 'once';
+import { pairedRatio, type Ratio } from '../stats/ratio.ts';
+import type { Measurement, MetricName } from './metrics.ts';
 
 /** One run of a scenario on one system. */
 export interface Run {
   readonly scenario: string;
   readonly system: string;
-  readonly warmth: WarmupState;
+  /** 0 during the warm-up. */
   readonly round: number;
   /** Empty if the run failed. */
   readonly measurement: Measurement;
@@ -30,83 +24,49 @@ export interface ScenarioInfo {
   readonly metrics: readonly MetricName[];
 }
 
+export interface ScenarioResult extends ScenarioInfo {
+  /** The measured runs, and any that failed. */
+  readonly runs: readonly Run[];
+  readonly warmupRuns: readonly Run[];
+  /** The systems whose warm-up had to end before they were warm. */
+  readonly notWarm: readonly string[];
+}
+
 export interface Report {
   readonly startedAt: string;
   readonly seconds: number;
+  /** Ends in `-dirty` if there were uncommitted changes. */
+  readonly commit: string;
+  readonly kafkaVersion: string;
   readonly machine: Readonly<Record<string, string | number>>;
   readonly settings: Readonly<Record<string, string | number | boolean>>;
+  /** The first system is compared with the others. */
   readonly systems: readonly string[];
-  readonly scenarios: readonly ScenarioInfo[];
-  readonly runs: readonly Run[];
+  readonly scenarios: readonly ScenarioResult[];
 }
 
-/** The system that the others are compared with. */
-export const OURS = 'skarab';
+/** A run's results are unreliable if other processes use more than this many cores. */
+export const DISTURBED_CORES = 0.3;
 
-/** Summarizes a metric over the runs of a scenario on a system. */
-export function summaryOf(
-  runs: readonly Run[],
-  scenario: string,
-  system: string,
-  warmth: WarmupState,
-  metric: MetricName,
-): Summary | undefined {
-  return summarize(
-    runs.flatMap((run) => {
-      if (run.scenario !== scenario || run.system !== system || run.warmth !== warmth) return [];
+/** Returns a system's values of a metric, by round. */
+export function valuesOf(runs: readonly Run[], system: string, metric: MetricName): Map<number, number> {
+  return new Map(
+    runs.flatMap((run): [number, number][] => {
       const value = run.measurement[metric];
-      return value === undefined || Number.isNaN(value) ? [] : [value];
+      return run.system === system && Number.isFinite(value) ? [[run.round, value!]] : [];
     }),
   );
 }
 
-/** An entry of `summary` in the JSON file. */
-interface SummaryRow {
-  readonly scenario: string;
-  readonly warmth: WarmupState;
-  readonly metric: MetricName;
-  readonly unit: string;
-  readonly systems: Readonly<Record<string, Summary>>;
-  /** Skarab's median divided by the median of each other system. */
-  readonly ratios: Readonly<Record<string, number>>;
+/** Compares two systems in the rounds in which both have a value. */
+export function ratioOf(runs: readonly Run[], ours: string, theirs: string, metric: MetricName): Ratio | undefined {
+  const others = valuesOf(runs, theirs, metric);
+  const paired = [...valuesOf(runs, ours, metric)].filter(([round]) => others.has(round));
+  return pairedRatio(paired.map(([round, value]) => [value, others.get(round)!]));
 }
 
-/** Returns the warm-up states of a scenario's runs, cold before warm. */
-export function warmupStates(runs: readonly Run[], scenario: string): WarmupState[] {
-  const order: readonly WarmupState[] = ['cold', 'warm', 'once'];
-  return order.filter((warmth) => runs.some((run) => run.scenario === scenario && run.warmth === warmth));
-}
-
-/** Renders the JSON file: machine and settings, then summaries, then all runs. */
-export function reportAsJson(report: Report): string {
-  const { runs, ...facts } = report;
-  const summary = report.scenarios.flatMap(({ name }) =>
-    warmupStates(runs, name).flatMap((warmth) =>
-      (Object.keys(metrics) as MetricName[]).flatMap((metric) => rowOf(report, name, warmth, metric) ?? []),
-    ),
-  );
-  return `${JSON.stringify({ ...facts, summary, runs }, undefined, 1)}\n`;
-}
-
-function rowOf(report: Report, scenario: string, warmth: WarmupState, metric: MetricName): SummaryRow | undefined {
-  const systems = new Map<string, Summary>();
-  for (const system of report.systems) {
-    const summary = summaryOf(report.runs, scenario, system, warmth, metric);
-    if (summary !== undefined) systems.set(system, summary);
-  }
-
-  if (systems.size === 0) return undefined;
-  const ratios = [...systems].flatMap(([system, summary]): [string, number][] => {
-    const ratio = ratioOf(systems.get(OURS), summary);
-    return system === OURS || ratio === undefined ? [] : [[system, ratio]];
-  });
-
-  return {
-    scenario,
-    warmth,
-    metric,
-    unit: metrics[metric].unit,
-    systems: Object.fromEntries(systems),
-    ratios: Object.fromEntries(ratios),
-  };
+/** Returns the error's message and those of its causes. */
+export function describeError(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  return error.cause === undefined ? error.message : `${error.message}: ${describeError(error.cause)}`;
 }

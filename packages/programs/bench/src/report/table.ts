@@ -1,90 +1,69 @@
 /**
  * Renders the report as text: a table for each scenario, and an overview with the first metric of each.
  *
- * A cell is `median (min…max)`. A ratio is Skarab's median divided by the other system's, with + if that is better and
- * − if it is worse.
+ * A cell is `median (min…max)`. A ratio compares the first system with another one, and has its confidence interval.
  */
-import { ratioOf, type Summary } from '../stats/summary.ts';
+import { type Ratio, verdictOf } from '../stats/ratio.ts';
+import { summarize } from '../stats/summary.ts';
 import { renderGrid } from './grid.ts';
-import { formatValue, type Metric, metrics } from './metrics.ts';
-import { OURS, type Report, type Run, type ScenarioInfo, summaryOf, type WarmupState, warmupStates } from './report.ts';
+import { formatValue, type Metric, type MetricName, metrics } from './metrics.ts';
+import { type Report, type Run, ratioOf, type ScenarioResult, valuesOf } from './report.ts';
 
-/** Two results count as equal if they differ by less than this fraction. */
-const NOISE = 0.03;
+const MARKS = { win: '+', loss: '−', undecided: ' ' };
 
-/** Returns the systems that Skarab is compared with: all other systems except the null broker. */
-const rivalsOf = (systems: readonly string[]): string[] =>
-  systems.includes(OURS) ? systems.filter((system) => system !== OURS && system !== 'null') : [];
+/** Returns the systems that the first one is compared with: all others except the null broker. */
+const rivalsOf = (systems: readonly string[]): string[] => systems.slice(1).filter((system) => system !== 'null');
+
+const headerOf = (systems: readonly string[]): string[] => [
+  ...systems,
+  ...rivalsOf(systems).map((rival) => `${systems[0]}/${rival} (95 %)`),
+];
+
+const cellsOf = (runs: readonly Run[], systems: readonly string[], metric: MetricName): string[] => [
+  ...systems.map((system) => formatSpread([...valuesOf(runs, system, metric).values()])),
+  ...rivalsOf(systems).map((rival) => formatRatio(metrics[metric], ratioOf(runs, systems[0]!, rival, metric))),
+];
 
 /** Renders the table of one scenario, followed by its failed runs. */
-export function renderScenario(info: ScenarioInfo, systems: readonly string[], runs: readonly Run[]): string[] {
-  const own = runs.filter((run) => run.scenario === info.name);
-  const shown = systems.filter((system) => own.some((run) => run.system === system));
-  const rivals = rivalsOf(shown);
-  const header = ['', ...shown, ...rivals.map((rival) => `${OURS}/${rival}`)];
-
-  const rows = warmupStates(own, info.name).flatMap((warmth) =>
-    info.metrics.flatMap((name) => {
-      const summaries = new Map(shown.map((system) => [system, summaryOf(own, info.name, system, warmth, name)]));
-      if (![...summaries.values()].some((summary) => summary !== undefined)) return [];
-      const cells = shown.map((system) => formatSummary(summaries.get(system)));
-      const ratios = rivals.map((rival) =>
-        formatRatio(metrics[name], ratioOf(summaries.get(OURS), summaries.get(rival))),
-      );
-      return [[labelOf(metrics[name], warmth), ...cells, ...ratios]];
-    }),
-  );
-
-  const failures = own.flatMap(({ system, warmth, round, error }) =>
-    error === undefined ? [] : [`FAILED ${system} ${warmth} ${round}: ${error}`],
-  );
+export function renderScenario(result: ScenarioResult, systems: readonly string[]): string[] {
+  const { name, about, runs, notWarm } = result;
+  const rows = [...result.metrics, 'jitPercent' as const]
+    .map((metric) => [metrics[metric].label, ...cellsOf(runs, systems, metric)])
+    .filter((row) => row.slice(1).some((cell) => cell !== ''));
 
   return [
-    `### ${info.name}`,
+    `### ${name}`,
     '',
-    info.about,
+    about,
     '',
-    ...(rows.length === 0 ? [] : renderGrid([header, ...rows])),
-    ...failures,
+    ...(rows.length === 0 ? [] : renderGrid([['', ...headerOf(systems)], ...rows])),
+    ...notWarm.map((system) => `NOT WARM ${system}: the warm-up ended before its CPU time had settled`),
+    ...runs.flatMap(({ system, round, error }) => (error === undefined ? [] : [`FAILED ${system} ${round}: ${error}`])),
     '',
   ];
 }
 
-/** Renders a table of the first metric of each scenario. Uses warm runs if there are any. */
-export function renderOverview(report: Report): string[] {
-  const { systems, runs } = report;
-  const rivals = rivalsOf(systems);
-  const header = ['scenario', 'metric', ...systems, ...rivals.map((rival) => `${OURS}/${rival}`)];
-  const rows = report.scenarios.flatMap(({ name, metrics: [headline] }) => {
-    const warmth = warmupStates(runs, name).at(-1);
-    if (headline === undefined || warmth === undefined) return [];
-    const summaries = new Map(systems.map((system) => [system, summaryOf(runs, name, system, warmth, headline)]));
-    const cells = systems.map((system) => formatMedian(summaries.get(system)));
-    const ratios = rivals.map((rival) =>
-      formatRatio(metrics[headline], ratioOf(summaries.get(OURS), summaries.get(rival))),
-    );
-    return [[name, labelOf(metrics[headline], warmth), ...cells, ...ratios]];
-  });
-  return ['## Overview', '', ...renderGrid([header, ...rows]), ''];
+/** Renders a table of the first metric of each scenario. */
+export function renderOverview({ systems, scenarios }: Pick<Report, 'systems' | 'scenarios'>): string[] {
+  const rows = scenarios.map(({ name, runs, metrics: [first] }) => [
+    runs.some(({ error }) => error !== undefined) ? `${name} (FAILED runs)` : name,
+    metrics[first!].label,
+    ...cellsOf(runs, systems, first!),
+  ]);
+  return ['## Overview', '', ...renderGrid([['scenario', 'metric', ...headerOf(systems)], ...rows]), ''];
 }
 
-const labelOf = (metric: Metric, warmth: WarmupState): string =>
-  warmth === 'once' ? metric.label : `${metric.label}, ${warmth}`;
-
-const formatMedian = (summary: Summary | undefined): string =>
-  summary === undefined ? '' : formatValue(summary.median);
-
 /** Formats `median (min…max)`, or just the value if there is only one. */
-function formatSummary(summary: Summary | undefined): string {
+function formatSpread(values: readonly number[]): string {
+  const summary = summarize(values);
   if (summary === undefined) return '';
   if (summary.count === 1) return formatValue(summary.median);
   return `${formatValue(summary.median)} (${formatValue(summary.min)}…${formatValue(summary.max)})`;
 }
 
-/** Formats a ratio, such as `1.25× +`. */
-export function formatRatio(metric: Metric, ratio: number | undefined): string {
+/** Formats a ratio, such as `1.25× (1.10…1.42) +`. A win has a +, and a loss a −. */
+export function formatRatio(metric: Metric, ratio: Ratio | undefined): string {
   if (ratio === undefined) return '';
-  const text = `${ratio >= 100 ? ratio.toFixed(0) : ratio.toPrecision(3)}×`;
-  if (metric.better === 'neither' || Math.abs(ratio - 1) < NOISE) return `${text}  `;
-  return `${text} ${ratio > 1 === (metric.better === 'higher') ? '+' : '−'}`;
+  const interval = ratio.interval === undefined ? '' : ` (${ratio.interval.map(formatValue).join('…')})`;
+  return `${formatValue(ratio.value)}×${interval} ${MARKS[verdictOf(ratio, metric.better)]}`;
 }

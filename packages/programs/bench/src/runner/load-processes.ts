@@ -16,7 +16,23 @@ export interface RunningLoads extends LoadProcesses {
   close(): Promise<void>;
 }
 
-export async function startLoads(installation: JvmInstallation): Promise<RunningLoads> {
+/** Starts the load processes, and runs each kind of load for `seconds`. */
+export async function startLoads(
+  installation: JvmInstallation,
+  workDirectory: string,
+  seconds: number,
+): Promise<RunningLoads> {
+  const loads = await spawnLoads(installation);
+  try {
+    await warmUp(loads, workDirectory, seconds);
+  } catch (error) {
+    await loads.close();
+    throw error;
+  }
+  return loads;
+}
+
+async function spawnLoads(installation: JvmInstallation): Promise<RunningLoads> {
   const driver = await LineProcess.start('the Java driver', await installation.driver());
   const raw = await LineProcess.start('the raw load generator', { program: process.execPath, args: [rawLoadProgram] });
   return {
@@ -29,8 +45,7 @@ export async function startLoads(installation: JvmInstallation): Promise<Running
   };
 }
 
-/** Runs each kind of load for `seconds` against a new null broker. */
-export async function warmUp({ driver, raw }: LoadProcesses, workDirectory: string, seconds: number): Promise<void> {
+async function warmUp({ driver, raw }: LoadProcesses, workDirectory: string, seconds: number): Promise<void> {
   await using server = await Server.create(nullSystem, workDirectory);
   await server.start();
   const topic = 'warm-up';

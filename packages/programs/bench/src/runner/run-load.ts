@@ -1,126 +1,126 @@
 /**
- * Runs a load scenario:
- *
- * 1. Each system has a cold run.
- * 2. Each system is warmed up until its results stop improving.
- * 3. The systems take turns in the measured rounds. Every other round reverses their order.
+ * Runs a load scenario. Each system is warmed up, and then the systems alternate in the measured rounds.
  *
  * Each run uses a new topic and deletes it afterwards. Scenarios that only read use one filled topic for all runs.
  *
- * A failed run is part of the report. The failed system skips the rest of the scenario. Its server is replaced, because
- * the server's state is unknown.
+ * A failed run is part of the report. After an error, the system skips the rest of the scenario, and its server is
+ * replaced, because the server's state is unknown.
  */
+import { now } from '@skarab/load';
 import type { Measurement } from '../report/metrics.ts';
-import type { Run, WarmupState } from '../report/report.ts';
+import { describeError, type Run } from '../report/report.ts';
 import type { LoadProcesses, LoadScenario, RunSize } from '../scenarios/scenario.ts';
 import type { SystemUnderTest } from '../systems/system.ts';
+import { alternate } from './rounds.ts';
 import type { ServerPool } from './server-pool.ts';
 import { settle } from './settle.ts';
-import { isImproving } from './warm-up.ts';
+import { isWarm } from './warm-up.ts';
 
 export interface LoadContext {
   readonly servers: ServerPool;
   readonly loads: LoadProcesses;
   readonly runSize: RunSize;
+  /** When the scenario should end, as returned by `now()`. */
+  readonly deadlineMs: number;
+  /** Called after each measured run and each failed run. */
   readonly onRun: (run: Run) => void;
-  /** Called after the warm-up of a system. `hasSettled` is false if its results were still improving. */
-  readonly onWarm?: (system: SystemUnderTest, runs: number, hasSettled: boolean) => void;
+  readonly onWarmupRun: (run: Run) => void;
+  /** Called if the warm-up of a system has to end before the system is warm. */
+  readonly onNotWarm: (system: SystemUnderTest) => void;
 }
 
-/** The length of a new server's first warm-up runs. Longer runs would fill the disk. */
-const FIRST_WARMUP_SECONDS = 5;
+/** The warm-up ends in time for this many rounds. */
+const RESERVED_ROUNDS = 6;
+/** A new server has runs of at least this length, to spend less time between runs. Longer ones would fill the disk. */
+const NEW_SERVER_RUN_SECONDS = 5;
 
-interface Step {
-  readonly warmth: WarmupState | 'warm-up';
-  readonly round: number;
-  readonly seconds: number;
-}
+export class LoadRunner {
+  readonly #scenario: LoadScenario;
+  readonly #context: LoadContext;
+  readonly #seconds: number;
+  readonly #failed = new Set<SystemUnderTest>();
+  readonly #filled = new Map<SystemUnderTest, string>();
+  #topics = 0;
+  /** The shortest time so far for a run, with its preparation. */
+  #runMs = Number.POSITIVE_INFINITY;
 
-/** Calls `onRun` after each measured run and each failed run. */
-export async function runLoad(
-  scenario: LoadScenario,
-  systems: readonly SystemUnderTest[],
-  context: LoadContext,
-): Promise<void> {
-  const { servers, runSize } = context;
-  const { seconds } = runSize;
-  if (runSize.freshServers) await servers.discardAll();
-  const failed = new Set<SystemUnderTest>();
-  const filled = new Map<SystemUnderTest, string>();
+  constructor(scenario: LoadScenario, context: LoadContext) {
+    this.#scenario = scenario;
+    this.#context = context;
+    this.#seconds = context.runSize.seconds * (scenario.lengthFactor ?? 1);
+  }
 
-  const take = async (system: SystemUnderTest, step: Step): Promise<Measurement> => {
-    if (failed.has(system)) return {};
-    const run = await runStep(scenario, system, step, filled, context);
-    if (run.error !== undefined) {
-      failed.add(system);
-      await servers.discard(system);
+  async run(systems: readonly SystemUnderTest[]): Promise<void> {
+    const { servers, runSize, deadlineMs, onRun } = this.#context;
+    // The null broker needs no warm-up. JVMs are last, so that they get all the time that the others don't need.
+    const cold = systems.filter(({ storesRecords }) => storesRecords);
+    for (const system of cold.toSorted((a, b) => (a.minWarmupSeconds ?? 0) - (b.minWarmupSeconds ?? 0)))
+      await this.#warmUp(system, systems.length);
+
+    for (const { system, round } of alternate(systems, runSize.rounds, deadlineMs, now)) {
+      if (this.#failed.has(system)) continue;
+      const run = await this.#take(system, round, this.#seconds);
+      const error = run.error ?? this.#scenario.findFault?.(run.measurement);
+      onRun(error === undefined ? run : { ...run, measurement: {}, error });
     }
-    if (step.warmth !== 'warm-up' || run.error !== undefined) context.onRun(run);
-    await settle(step.warmth === 'warm-up' ? 0 : runSize.pauseMs);
-    return run.measurement;
-  };
 
-  // Leave out the null broker, which serves only to show the upper limit of the clients.
-  for (const system of systems.filter(({ storesRecords }) => storesRecords)) {
-    const isNew = !servers.isRunning(system, scenario.server);
-    if (runSize.freshServers) await take(system, { warmth: 'cold', round: 1, seconds });
-    const runs: Measurement[] = [];
+    for (const [system, topic] of this.#filled) {
+      if (!this.#failed.has(system)) await (await servers.get(system, this.#scenario.server)).deleteTopic(topic);
+    }
+  }
+
+  async #warmUp(system: SystemUnderTest, systemCount: number): Promise<void> {
+    const { servers, runSize, deadlineMs, onRun, onWarmupRun, onNotWarm } = this.#context;
+    const isNew = !servers.isRunning(system, this.#scenario.server);
     let dueSeconds = isNew && runSize.awaitsMinWarmup ? (system.minWarmupSeconds ?? 0) : 0;
-    while (dueSeconds > 0) {
-      const run = await take(system, { warmth: 'warm-up', round: runs.length + 1, seconds: FIRST_WARMUP_SECONDS });
-      dueSeconds -= run.seconds || FIRST_WARMUP_SECONDS;
-      runs.push(run);
+    const runs: Measurement[] = [];
+
+    while (dueSeconds > 0 || !isWarm(runs)) {
+      const isLate = runs.length > 0 && now() + (RESERVED_ROUNDS * systemCount + 1) * this.#runMs > deadlineMs;
+      if (dueSeconds <= 0 && (isLate || runs.length >= runSize.maxWarmups)) return onNotWarm(system);
+
+      const startMs = now();
+      const run = await this.#take(system, 0, Math.max(this.#seconds, dueSeconds > 0 ? NEW_SERVER_RUN_SECONDS : 0));
+      if (run.error !== undefined) return onRun(run);
+      onWarmupRun(run);
+      runs.push(run.measurement);
+      // The time of the first run includes the start of the server.
+      if (runs.length > 1) dueSeconds -= (now() - startMs) / 1000;
     }
+  }
 
-    while (!failed.has(system) && runs.length < runSize.maxWarmups && isImproving(runs, scenario.metrics[0]!)) {
-      runs.push(await take(system, { warmth: 'warm-up', round: runs.length + 1, seconds: runSize.warmupSeconds }));
+  async #take(system: SystemUnderTest, round: number, seconds: number): Promise<Run> {
+    const identity = { scenario: this.#scenario.name, system: system.name, round };
+    try {
+      return { ...identity, measurement: await this.#measure(system, seconds) };
+    } catch (error) {
+      this.#failed.add(system);
+      await this.#context.servers.discard(system);
+      return { ...identity, measurement: {}, error: describeError(error) };
     }
-
-    context.onWarm?.(system, runs.length, !isImproving(runs, scenario.metrics[0]!));
-    await settle(runSize.pauseMs);
   }
 
-  for (let round = 1; round <= runSize.rounds; round++) {
-    for (const system of orderFor(systems, round)) await take(system, { warmth: 'warm', round, seconds });
-  }
-
-  for (const [system, topic] of filled) {
-    if (!failed.has(system)) await (await servers.get(system, scenario.server)).deleteTopic(topic);
-  }
-}
-
-/** Reverses the order in every other round, because a run's leftovers, mainly dirty pages, slow down the next run. */
-function orderFor(systems: readonly SystemUnderTest[], round: number): readonly SystemUnderTest[] {
-  return round % 2 === 0 ? systems.toReversed() : systems;
-}
-
-async function runStep(
-  scenario: LoadScenario,
-  system: SystemUnderTest,
-  step: Step,
-  filled: Map<SystemUnderTest, string>,
-  context: LoadContext,
-): Promise<Run> {
-  const warmth = step.warmth === 'warm-up' ? 'warm' : step.warmth;
-  const identity = { scenario: scenario.name, system: system.name, warmth, round: step.round };
-
-  try {
-    const server = await context.servers.get(system, scenario.server);
-    const topic = filled.get(system) ?? `${scenario.name}-${step.warmth}-${step.round}`;
-    const target = { server, topic, loads: context.loads, seconds: step.seconds, fillBytes: context.runSize.fillBytes };
-    if (!filled.has(system)) {
+  async #measure(system: SystemUnderTest, seconds: number): Promise<Measurement> {
+    const { servers, loads, runSize } = this.#context;
+    const scenario = this.#scenario;
+    const server = await servers.get(system, scenario.server);
+    const topic = this.#filled.get(system) ?? `${scenario.name}-run${++this.#topics}`;
+    const target = { server, topic, loads, seconds, fillBytes: runSize.fillBytes };
+    if (scenario.fill !== undefined && !this.#filled.has(system)) {
       await server.createTopic(topic, scenario.partitions, server.nodes.length);
-      await scenario.fill?.(target);
+      await scenario.fill(target);
+      this.#filled.set(system, topic);
+      await settle();
     }
 
-    if (scenario.fill !== undefined) filled.set(system, topic);
+    const startMs = now();
+    if (scenario.fill === undefined) await server.createTopic(topic, scenario.partitions, server.nodes.length);
     const measurement = await scenario.run(target);
     if (scenario.fill === undefined) await server.deleteTopic(topic);
-    const { failures = 0 } = measurement;
-    return failures === 0
-      ? { ...identity, measurement }
-      : { ...identity, measurement: {}, error: `${failures} records failed` };
-  } catch (error) {
-    return { ...identity, measurement: {}, error: error instanceof Error ? error.message : String(error) };
+    await settle();
+    this.#runMs = Math.min(this.#runMs, now() - startMs);
+
+    if ((measurement.failures ?? 0) > 0) throw new Error(`${measurement.failures} records failed`);
+    return measurement;
   }
 }

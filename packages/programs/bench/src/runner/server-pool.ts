@@ -42,10 +42,12 @@ export class ServerPool {
     await server?.discard();
   }
 
-  /** Kills all servers and removes their data. */
-  async discardAll(): Promise<void> {
-    const servers = [...this.#servers.values()];
-    this.#servers.clear();
-    for (const { server } of servers) await server.discard();
+  /** Kills all servers that are not of this kind, and removes their data. */
+  async keepOnly(kind: ServerKind | undefined): Promise<void> {
+    for (const [name, running] of this.#servers) {
+      if (running.kind === kind) continue;
+      this.#servers.delete(name);
+      await running.server.discard();
+    }
   }
 }

@@ -2,8 +2,10 @@
 import { pause } from '@skarab/load';
 import { runCommand } from '../systems/program.ts';
 
-/** Waits `pauseMs` for the brokers to delete files, then until the machine's dirty pages are written. */
-export async function settle(pauseMs: number): Promise<void> {
-  await pause(pauseMs);
+const PAUSE_MS = 200;
+
+/** Waits for the brokers to finish what a run has left them, then until the machine's dirty pages are written. */
+export async function settle(): Promise<void> {
+  await pause(PAUSE_MS);
   await runCommand({ program: 'sync', args: [] });
 }

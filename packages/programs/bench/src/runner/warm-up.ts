@@ -1,29 +1,21 @@
 /**
- * Decides when a server is warm. A JVM needs about a minute of load until its code is compiled, and its p99 latency
- * falls more than tenfold during that time. So no fixed number of warm-up runs is fair to every load.
+ * Decides when a server is warm. A JVM needs a minute of load or more until its code is compiled, and its CPU time per
+ * record falls several-fold during that time. So no fixed number of warm-up runs is fair to every load.
  */
-import { type Measurement, type MetricName, metrics } from '../report/metrics.ts';
+import type { Measurement } from '../report/metrics.ts';
 
-/** The server is warm once this many runs in a row have brought no improvement. */
-const PATIENCE_RUNS = 4;
-/** A result must beat all earlier ones by this fraction to count as an improvement. */
+/** The CPU time has stopped falling once this many runs in a row have brought no improvement. */
+const PATIENCE_RUNS = 2;
+/** A run must beat all earlier ones by this fraction to count as an improvement. */
 const MIN_GAIN = 0.05;
-/**
- * The CPU cost metrics. A drop in one of them also counts as an improvement, because the broker's CPU time keeps
- * falling while its JIT compiler works, even if the clients limit the throughput.
- */
-const COSTS: readonly MetricName[] = ['brokerUsPerRecord', 'brokerUsPerRequest'];
+/** CPU time can stay level for a minute while a JVM's compiler works through its queue, and fall only then. */
+const MAX_JIT_PERCENT = 10;
 
-/**
- * Returns true if the headline metric or the broker's CPU time has improved in one of the last runs, or if there are
- * too few runs to tell.
- */
-export function isImproving(runs: readonly Measurement[], headline: MetricName): boolean {
-  if (runs.length <= PATIENCE_RUNS) return true;
-  return [headline, ...COSTS].some((name) => {
-    const costs = runs.map((run) =>
-      metrics[name].better === 'higher' ? 1 / (run[name] ?? Number.NaN) : (run[name] ?? Number.NaN),
-    );
-    return Math.min(...costs.slice(-PATIENCE_RUNS)) < Math.min(...costs.slice(0, -PATIENCE_RUNS)) * (1 - MIN_GAIN);
-  });
+const costOf = (run: Measurement): number => run.brokerUsPerRecord ?? run.brokerUsPerRequest ?? Number.NaN;
+
+/** Returns true if the broker's CPU time has stopped falling, and its JIT compiler was nearly idle in the last run. */
+export function isWarm(runs: readonly Measurement[]): boolean {
+  if (runs.length <= PATIENCE_RUNS || (runs.at(-1)!.jitPercent ?? 0) > MAX_JIT_PERCENT) return false;
+  const costs = runs.map(costOf);
+  return Math.min(...costs.slice(-PATIENCE_RUNS)) >= Math.min(...costs.slice(0, -PATIENCE_RUNS)) * (1 - MIN_GAIN);
 }

@@ -7,6 +7,7 @@ import { clusterPartitions } from './cluster-partitions.ts';
 import { consumeScenarios } from './consume.ts';
 import { failoverScenarios } from './failover.ts';
 import { fairnessScenarios } from './fairness.ts';
+import { fixedRateScenarios } from './fixed-rate.ts';
 import { groupScenarios } from './groups.ts';
 import { latencyScenarios } from './latency.ts';
 import { lifecycleScenarios } from './lifecycle.ts';
@@ -17,6 +18,7 @@ import type { Scenario } from './scenario.ts';
 import { tlsScenarios } from './tls.ts';
 
 export const scenarios: readonly Scenario[] = [
+  ...fixedRateScenarios,
   ...produceScenarios,
   ...consumeScenarios,
   ...latencyScenarios,
@@ -33,18 +35,30 @@ export const scenarios: readonly Scenario[] = [
 ];
 
 /**
- * Returns the scenarios whose names match a pattern. Without patterns, it returns the scenarios of the quick or the
- * full run.
+ * The scenarios of the default run, with the seconds that each may take. The first scenario on a kind of server also
+ * pays for its start and warm-up.
+ */
+export const DEFAULT_SECONDS: ReadonlyMap<string, number> = new Map([
+  ['production', 325],
+  ['replication', 255],
+  ['produce-1k', 140],
+  ['produce-100b-4c', 65],
+  ['produce-100k-4c', 65],
+  ['consume-1k', 60],
+  ['raw-fetch-64k-16conn', 60],
+  ['open-loop-20k', 120],
+  ['cold-start', 60],
+]);
+
+/**
+ * Returns the scenarios of the default run, of the full run, or those whose names match a pattern.
  *
  * @throws Error if a pattern matches no scenario.
  */
-export function selectScenarios(
-  all: readonly Scenario[],
-  patterns: readonly string[] | undefined,
-  isQuick: boolean,
-): Scenario[] {
-  if (patterns !== undefined) return selectByName(all, patterns);
-  return all.filter(({ set }) => set === 'quick' || (set === 'full' && !isQuick));
+export function selectScenarios(selection: 'default' | 'all' | readonly string[]): Scenario[] {
+  if (selection === 'all') return scenarios.filter(({ set }) => set === 'full');
+  if (selection !== 'default') return selectByName(scenarios, selection);
+  return [...DEFAULT_SECONDS.keys()].flatMap((name) => selectByName(scenarios, [name]));
 }
 
 /**

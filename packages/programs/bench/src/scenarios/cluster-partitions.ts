@@ -40,7 +40,6 @@ async function awaitInSync(server: Server): Promise<void> {
 
 export const clusterPartitions: LifecycleScenario = {
   kind: 'lifecycle',
-  hasWarmup: false,
   name: 'cluster-partitions',
   about:
     'Three combined nodes, two topics of 5,000 partitions, RF 3, min ISR 2. Time until each partition has acknowledged a record with acks=all: ' +

@@ -30,7 +30,7 @@ export function catchUp(
       `${clients === 1 ? 'One consumer reads' : `${clients} consumers read`} a topic of ${partitions} partitions from the beginning: ` +
       `records of ${sizeText(size)}, compression ${codec}.`,
     metrics: THROUGHPUT_METRICS,
-    set: size === 1024 && codec === 'none' && clients === 1 ? 'quick' : 'full',
+    set: 'full',
     needsStorage: false,
     partitions,
     fill: async (target) => {
@@ -55,8 +55,8 @@ function tail(size: number, clients: 1 | 4): LoadScenario {
     about:
       `A consumer follows ${clients === 1 ? 'a producer that sends' : `${clients} producers that send`} as fast as possible: ` +
       `records of ${sizeText(size)}, ${PARTITIONS} partitions, acks=all. The run ends when all acknowledged records are consumed.`,
-    metrics: [...THROUGHPUT_METRICS.slice(0, 4), 'lagMs', ...THROUGHPUT_METRICS.slice(4)],
-    set: size === 1024 && clients === 1 ? 'quick' : 'full',
+    metrics: [...THROUGHPUT_METRICS, 'lagMs'],
+    set: 'full',
     needsStorage: true,
     partitions: PARTITIONS,
     run: ({ server, topic, loads, seconds }) => {

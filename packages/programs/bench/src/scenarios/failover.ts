@@ -39,7 +39,6 @@ export function failoverArgs(
 function failover(name: string, timeouts: string, properties: Readonly<Record<string, string>>): LifecycleScenario {
   return {
     kind: 'lifecycle',
-    hasWarmup: false,
     name,
     about:
       `Three combined nodes, 6 partitions, RF 3, min ISR 2, acks=all, ${timeouts}. Time from kill -9 of a leader, and of the active ` +

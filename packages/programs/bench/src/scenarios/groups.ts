@@ -62,7 +62,6 @@ async function loadCoordinator(server: Server): Promise<void> {
 
 const many: LifecycleScenario = {
   kind: 'lifecycle',
-  hasWarmup: false,
   name: 'groups-10000',
   about:
     'Ten thousand groups of the consumer protocol with one member each: growth of resident memory for each group, and CPU of the broker ' +
@@ -86,7 +85,6 @@ const many: LifecycleScenario = {
 
 const consumer: LifecycleScenario = {
   kind: 'lifecycle',
-  hasWarmup: false,
   name: 'group-1000-consumer',
   about:
     'A group of the consumer protocol on a topic of 1,000 partitions grows from 999 to 1,000 members, which send heartbeats as fast as possible: ' +
@@ -124,7 +122,6 @@ const consumer: LifecycleScenario = {
 
 const classic: LifecycleScenario = {
   kind: 'lifecycle',
-  hasWarmup: false,
   name: 'group-1000-classic',
   about:
     'A classic group grows from 999 to 1,000 members, each with its own connection: time until each has rejoined and received its assignment, ' +

@@ -12,21 +12,21 @@ const PARTITIONS = 12;
 interface OpenLoop {
   readonly name: string;
   readonly about: string;
-  readonly set: LoadScenario['set'];
   readonly metrics: readonly MetricName[];
   readonly options: Readonly<Record<string, string | number>>;
   readonly isFollowed: boolean;
 }
 
-function openLoop({ name, about, set, metrics, options, isFollowed }: OpenLoop): LoadScenario {
+function openLoop({ name, about, metrics, options, isFollowed }: OpenLoop): LoadScenario {
   return {
     kind: 'load',
     name,
     about,
     metrics: [...metrics, 'brokerUsPerRecord', 'brokerCores', 'clientCores', 'delayedAcks'],
-    set,
+    set: 'full',
     needsStorage: isFollowed,
     partitions: PARTITIONS,
+    lengthFactor: 2,
     run: ({ server, topic, loads, seconds }) => {
       const all = {
         ...server.access,
@@ -34,6 +34,7 @@ function openLoop({ name, about, set, metrics, options, isFollowed }: OpenLoop):
         size: SIZE,
         partitions: PARTITIONS,
         seconds,
+        leadSeconds: 0.1,
         follow: isFollowed,
       };
       return measure(loads.driver, 'open-loop', { ...all, ...options }, server.pids);
@@ -41,19 +42,18 @@ function openLoop({ name, about, set, metrics, options, isFollowed }: OpenLoop):
   };
 }
 
-const endToEnd = (rate: number, linger: number, set: LoadScenario['set']): LoadScenario =>
+const endToEnd = (rate: number, linger: number): LoadScenario =>
   openLoop({
     name: `open-loop-${rate / 1000}k${linger === 0 ? '' : `-linger${linger}`}`,
     about:
       `One producer sends ${rate.toLocaleString('en')} records of 1 KiB a second, however slow the responses are (linger ${linger} ms, acks=all, ` +
       `${PARTITIONS} partitions), and one consumer follows: time from a record's scheduled send time until it is consumed.`,
-    set,
     metrics: ['p99Ms', 'p50Ms', 'p999Ms', 'ackP50Ms', 'ackP99Ms'],
     options: { rate, linger },
     isFollowed: true,
   });
 
-function closedLoop(acks: 'all' | '1', set: LoadScenario['set']): LoadScenario {
+function closedLoop(acks: 'all' | '1'): LoadScenario {
   return {
     kind: 'load',
     name: `closed-loop${acks === 'all' ? '' : '-acks1'}`,
@@ -68,7 +68,7 @@ function closedLoop(acks: 'all' | '1', set: LoadScenario['set']): LoadScenario {
       'clientCores',
       'delayedAcks',
     ],
-    set,
+    set: 'full',
     needsStorage: false,
     partitions: 1,
     run: ({ server, topic, loads, seconds }) => {
@@ -79,18 +79,17 @@ function closedLoop(acks: 'all' | '1', set: LoadScenario['set']): LoadScenario {
 }
 
 export const latencyScenarios: readonly LoadScenario[] = [
-  endToEnd(20_000, 0, 'quick'),
-  endToEnd(20_000, 5, 'full'),
-  endToEnd(5_000, 0, 'full'),
-  endToEnd(2_000, 0, 'full'),
-  closedLoop('all', 'quick'),
-  closedLoop('1', 'full'),
+  endToEnd(20_000, 0),
+  endToEnd(20_000, 5),
+  endToEnd(5_000, 0),
+  endToEnd(2_000, 0),
+  closedLoop('all'),
+  closedLoop('1'),
   openLoop({
     name: 'many-producers',
     about:
       "200 producers send 10,000 records of 1 KiB a second in total (linger 5 ms, acks=all): time from a record's scheduled send time " +
       'until it is acknowledged.',
-    set: 'quick',
     metrics: ['ackP50Ms', 'ackP99Ms', 'ackP999Ms'],
     options: { rate: 10_000, clients: 200, linger: 5, buffer: 1 << 20 },
     isFollowed: false,

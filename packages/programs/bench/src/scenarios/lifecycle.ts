@@ -13,7 +13,7 @@ const APPEND_TIMEOUT_MS = 60_000;
 const MANY_PARTITIONS = 1000;
 /** Polling more often would load the broker: the metadata of 1,000 partitions is large. */
 const POLL_MANY_MS = 20;
-const SETTLE_MS = 3000;
+const SETTLE_MS = 2000;
 
 /**
  * Runs `body` with a new server, which `body` starts. Removes the server's data afterwards, or when the program exits
@@ -44,13 +44,12 @@ async function timeUntilServed(server: Server, partitions: number, pollMs: numbe
 
 const coldStart: LifecycleScenario = {
   kind: 'lifecycle',
-  hasWarmup: true,
   name: 'cold-start',
   about:
     'Time from the start of the process, with a newly formatted data directory, until a topic is created and a first record is acknowledged ' +
-    'with acks=all.',
-  metrics: ['firstAckMs'],
-  set: 'quick',
+    `with acks=all; and resident memory ${SETTLE_MS / 1000} seconds later.`,
+  metrics: ['firstAckMs', 'rssIdleMiB'],
+  set: 'full',
   needsStorage: false,
   run: (context) =>
     withServer(context, async (server) => {
@@ -59,13 +58,14 @@ const coldStart: LifecycleScenario = {
         await createTopic(server.client, TOPIC, 1);
         return true;
       });
-      return { firstAckMs: await timeUntilServed(server, 1, 1, server.spawnedAtMs) };
+      const firstAckMs = await timeUntilServed(server, 1, 1, server.spawnedAtMs);
+      await pause(SETTLE_MS);
+      return { firstAckMs, rssIdleMiB: residentOf(server.pids[0]!)?.nowMiB ?? Number.NaN };
     }),
 };
 
 const thousandPartitions: LifecycleScenario = {
   kind: 'lifecycle',
-  hasWarmup: false,
   name: 'partitions-1000',
   about:
     'A topic of 1,000 partitions: time until every partition has acknowledged a record after creation, after a clean restart of the server, ' +
@@ -97,13 +97,12 @@ const thousandPartitions: LifecycleScenario = {
 
 const memory: LifecycleScenario = {
   kind: 'lifecycle',
-  hasWarmup: false,
   name: 'memory',
   about:
     'Resident memory of a new server at rest, after a load of four producers and a consumer (records of 1 KiB, 12 partitions), ' +
     'and at its peak.',
   metrics: ['rssIdleMiB', 'rssMiB', 'rssPeakMiB'],
-  set: 'quick',
+  set: 'full',
   needsStorage: true,
   run: (context) =>
     withServer(context, async (server) => {

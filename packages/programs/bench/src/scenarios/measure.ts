@@ -2,40 +2,36 @@
  * Measures one run of a load, between its BEGIN and END marks: the CPU time of broker and client, memory, and delayed
  * ACKs.
  */
+import { jitThreadsOf, readCpu, usageBetween } from '../process/cpu-usage.ts';
 import type { LineProcess, Options } from '../process/line-process.ts';
-import { cpuSecondsOf, machineBusySeconds, mainThreadSecondsOf, resetPeak, residentOf } from '../process/proc-stat.ts';
+import { cpuSecondsOf, machineBusySeconds, resetPeak, residentOf } from '../process/proc-stat.ts';
 import { delayedAcks } from '../process/tcp-counters.ts';
 import type { Measurement } from '../report/metrics.ts';
 
-const TIMEOUT_MS = 600_000;
+/** How long a load may take beyond its `seconds`. It exceeds the Java producer's delivery timeout. */
+const GRACE_MS = 150_000;
 
-/** Cumulative counters: CPU seconds, and delayed ACKs. */
-interface Counters {
-  readonly broker: number;
-  readonly mainThread: number;
-  readonly client: number;
-  readonly machine: number;
-  readonly delayedAcks: number;
-}
-
-/** Runs a load and measures the server. CPU and memory are totals of its nodes. */
+/**
+ * Runs a load and measures the server. CPU and memory are totals of its nodes. A JVM's compiler threads don't count as
+ * CPU time of the broker, because they would be idle in a JVM that has run for days.
+ */
 export async function measure(
   load: LineProcess,
   name: string,
   options: Options,
   brokerPids: readonly number[],
 ): Promise<Measurement> {
-  const read = (): Counters => ({
-    broker: sum(brokerPids.map((pid) => cpuSecondsOf(pid) ?? Number.NaN)),
-    mainThread: sum(brokerPids.map((pid) => mainThreadSecondsOf(pid) ?? Number.NaN)),
+  const read = () => ({
+    brokers: brokerPids.map(readCpu),
     client: cpuSecondsOf(load.pid) ?? Number.NaN,
     machine: machineBusySeconds() ?? Number.NaN,
     delayedAcks: delayedAcks() ?? Number.NaN,
   });
-  let [begin, end] = [read(), read()];
+  let begin = read();
+  let end = begin;
   for (const pid of brokerPids) resetPeak(pid);
 
-  const result: Measurement = await load.run(name, options, TIMEOUT_MS, {
+  const result: Measurement = await load.run(name, options, Number(options['seconds'] ?? 0) * 1000 + GRACE_MS, {
     onBegin: () => {
       begin = read();
     },
@@ -44,14 +40,18 @@ export async function measure(
     },
   });
   const resident = brokerPids.flatMap((pid) => residentOf(pid) ?? []);
-  const [brokerCpuSeconds, clientCpuSeconds] = [end.broker - begin.broker, end.client - begin.client];
+  const usages = brokerPids.map((pid, i) => usageBetween(begin.brokers[i]!, end.brokers[i]!, jitThreadsOf(pid)));
+  const allSeconds = sum(usages.map(({ seconds }) => seconds));
+  const jitSeconds = sum(usages.map(({ jitSeconds }) => jitSeconds));
+  const clientCpuSeconds = end.client - begin.client;
 
   return derive({
     ...result,
-    brokerCpuSeconds,
-    mainThreadSeconds: end.mainThread - begin.mainThread,
+    brokerCpuSeconds: allSeconds - (jitSeconds || 0),
+    eventLoopSeconds: sum(usages.map(({ eventLoopSeconds }) => eventLoopSeconds)),
+    jitPercent: (100 * jitSeconds) / allSeconds,
     clientCpuSeconds,
-    otherCpuSeconds: Math.max(0, end.machine - begin.machine - brokerCpuSeconds - clientCpuSeconds),
+    otherCpuSeconds: Math.max(0, end.machine - begin.machine - allSeconds - clientCpuSeconds),
     delayedAcks: end.delayedAcks - begin.delayedAcks,
     ...(resident.length > 0 && {
       rssMiB: sum(resident.map(({ nowMiB }) => nowMiB)),
@@ -75,8 +75,8 @@ export function derive(counted: Measurement): Measurement {
     brokerUsPerRecord: quotient(cpu, records, 1e6),
     brokerUsPerRequest: quotient(cpu, requests, 1e6),
     brokerMsPerMb: quotient(cpu, bytes, 1e9),
-    brokerSecondsPerGb: quotient(cpu, bytes, 1e9),
-    mainThreadSecondsPerGb: quotient(counted.mainThreadSeconds, bytes, 1e9),
+    eventLoopUsPerRecord: quotient(counted.eventLoopSeconds, records, 1e6),
+    eventLoopMsPerMb: quotient(counted.eventLoopSeconds, bytes, 1e9),
     brokerCores: quotient(cpu, seconds, 1),
     clientCores: quotient(clientCpuSeconds, seconds, 1),
     otherCores: quotient(otherCpuSeconds, seconds, 1),

@@ -23,8 +23,8 @@ export const THROUGHPUT_METRICS: readonly MetricName[] = [
   'recordsPerSecond',
   'mbPerSecond',
   'brokerUsPerRecord',
-  'brokerSecondsPerGb',
-  'mainThreadSecondsPerGb',
+  'eventLoopUsPerRecord',
+  'brokerMsPerMb',
   'brokerCores',
   'clientCores',
   'rssPeakMiB',
@@ -35,8 +35,6 @@ export const THROUGHPUT_METRICS: readonly MetricName[] = [
  * buffer must be small if each record is a request.
  */
 const SINGLE_BUFFER_BYTES = 1 << 20;
-
-const QUICK = new Set(['produce-100b', 'produce-1k', 'produce-1k-lz4', 'produce-100k']);
 
 export const produceScenarios: readonly LoadScenario[] = RECORD_SIZES.flatMap((size) =>
   (['none', 'lz4', 'zstd'] as const).flatMap((codec) =>
@@ -63,7 +61,7 @@ export function produceScenario(variant: Variant, batchedPartitions = 12): LoadS
       `compression ${codec}, acks=${acks}, ${partitions === 1 ? 'one partition' : `${partitions} partitions`}, ` +
       `${isBatched ? 'batches of 64 KiB, linger 5 ms' : 'one record per request'}.`,
     metrics: THROUGHPUT_METRICS,
-    set: setOf(variant, name),
+    set: setOf(variant),
     needsStorage: false,
     partitions,
     run: ({ server, topic, loads, seconds }) => {
@@ -94,7 +92,7 @@ function nameOf({ size, codec, acks, clients, isBatched }: Variant): string {
 }
 
 /**
- * Returns the scenario set (`quick`, `full` or `extra`) of a variant.
+ * Returns the scenario set (`full` or `extra`) of a variant.
  *
  * The baseline is one batching producer with acks=all and no compression. The full run has the variants that differ
  * from the baseline in at most one property, with these exceptions:
@@ -103,8 +101,7 @@ function nameOf({ size, codec, acks, clients, isBatched }: Variant): string {
  * - It has no variant with records of 100 KiB and no batching.
  * - It has zstd only with records of 1 KiB.
  */
-function setOf({ codec, acks, clients, isBatched, size }: Variant, name: string): LoadScenario['set'] {
-  if (QUICK.has(name)) return 'quick';
+function setOf({ codec, acks, clients, isBatched, size }: Variant): LoadScenario['set'] {
   if (codec === 'zstd' && size !== 1024) return 'extra';
   const distance = [codec !== 'none', acks !== 'all', clients !== 1, !isBatched].filter(Boolean).length;
   if (!isBatched) return size < 100 * 1024 && codec === 'none' && acks === 'all' ? 'full' : 'extra';

@@ -22,6 +22,7 @@ const METRICS: readonly MetricName[] = [
   'mbPerSecond',
   'requestsPerSecond',
   'brokerMsPerMb',
+  'eventLoopMsPerMb',
   'brokerUsPerRequest',
   'p50Ms',
   'p99Ms',
@@ -33,14 +34,9 @@ const METRICS: readonly MetricName[] = [
 const windowOf = (size: number): number =>
   Math.max(MIN_WINDOW, Math.min(MAX_WINDOW, Math.floor(MAX_BYTES_IN_FLIGHT / size)));
 
-/**
- * Returns the scenario set (`quick`, `full` or `extra`) for a request size and a connection count. The quick run uses
- * 64 KiB and 4 connections. The full run adds 1 and 16 connections, and leaves out the size 256 KiB.
- */
-const setOf = (size: number, connections: number): LoadScenario['set'] => {
-  if (size === 64 * 1024 && connections === 4) return 'quick';
-  return connections !== 4 && size !== 256 * 1024 ? 'full' : 'extra';
-};
+/** The full run leaves out 256 KiB, and has 4 connections only with 64 KiB. */
+const setOf = (size: number, connections: number): LoadScenario['set'] =>
+  size === 64 * 1024 || (connections !== 4 && size !== 256 * 1024) ? 'full' : 'extra';
 
 /** Returns the options that both kinds of load share. */
 const optionsOf = ({ server, topic, seconds }: Target, size: number, connections: number) => ({

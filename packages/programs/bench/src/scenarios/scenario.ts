@@ -18,26 +18,20 @@ export interface LoadProcesses {
 
 /** Sizes, durations and numbers of runs. */
 export interface RunSize {
-  /** Duration of a measured run. */
+  /** Duration of a run. */
   readonly seconds: number;
-  /** Duration of a warm-up run. */
-  readonly warmupSeconds: number;
   /**
    * The maximum number of warm-up runs of a system. The warm-up ends earlier once the results have stopped improving.
    */
   readonly maxWarmups: number;
   /** Whether a newly started server is first warmed up for the `minWarmupSeconds` of its system. */
   readonly awaitsMinWarmup: boolean;
-  /** Number of measured runs of a load scenario. */
+  /** Number of measured runs of a load scenario, unless its time is up earlier. */
   readonly rounds: number;
-  /** Number of measured runs of a lifecycle scenario. */
+  /** The same for a lifecycle scenario. */
   readonly lifecycleRounds: number;
   /** Size of the topic that is filled for a scenario that only reads. */
   readonly fillBytes: number;
-  /** Pause after each run. */
-  readonly pauseMs: number;
-  /** Starts new servers for each scenario and measures their first run as the cold one. */
-  readonly freshServers: boolean;
 }
 
 /** Input of one run of a load scenario. */
@@ -50,14 +44,8 @@ export interface Target {
 }
 
 interface Common extends ScenarioInfo {
-  /**
-   * Which runs include the scenario:
-   *
-   * - `quick`: quick and full runs.
-   * - `full`: only full runs.
-   * - `extra`: only runs that name the scenario with --scenario.
-   */
-  readonly set: 'quick' | 'full' | 'extra';
+  /** `--all` runs the `full` scenarios. The `extra` ones run only if `--scenario` names them. */
+  readonly set: 'full' | 'extra';
   /** The scenario reads its records back, so it can't run on the null broker. */
   readonly needsStorage: boolean;
 }
@@ -70,7 +58,11 @@ export interface LoadScenario extends Common {
   readonly server?: ServerKind;
   /** Fills the topic, which all runs then share. If `fill` is undefined, every run has a new topic. */
   readonly fill?: (target: Target) => Promise<void>;
+  /** Multiplies the duration of each run, for example because tail latency needs more samples. Default: 1. */
+  readonly lengthFactor?: number;
   readonly run: (target: Target) => Promise<Measurement>;
+  /** Returns why a completed run must not yield results. Such a run fails, but its server stays in use. */
+  readonly findFault?: (measurement: Measurement) => string | undefined;
 }
 
 export interface LifecycleContext {
@@ -83,8 +75,6 @@ export interface LifecycleContext {
 /** A scenario that starts and stops its own servers. */
 export interface LifecycleScenario extends Common {
   readonly kind: 'lifecycle';
-  /** Adds an unmeasured first round, which loads the programs into the page cache. */
-  readonly hasWarmup: boolean;
   readonly run: (context: LifecycleContext) => Promise<Measurement>;
 }
 

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parseOptions } from '../options.ts';
 import { allCoresScenarios } from './all-cores.ts';
-import { scenarios, selectScenarios } from './catalogue.ts';
+import { DEFAULT_SECONDS, scenarios, selectScenarios } from './catalogue.ts';
 import { failoverArgs } from './failover.ts';
+import { findBacklog } from './fixed-rate.ts';
 import { derive } from './measure.ts';
 
 test('every scenario has a unique name that is a valid topic name, a description and metrics', () => {
@@ -13,38 +15,30 @@ test('every scenario has a unique name that is a valid topic name, a description
   }
 });
 
-test('the quick run is a subset of the full run, which is a subset of all scenarios', () => {
-  const names = (quick: boolean): string[] => selectScenarios(scenarios, undefined, quick).map(({ name }) => name);
-  const [quick, full] = [new Set(names(true)), new Set(names(false))];
-  assert.ok(quick.size > 8 && quick.isSubsetOf(full) && full.size > quick.size && scenarios.length > full.size);
+test('the default run is a part of the full run, and its schedule fits the time limit', () => {
+  const [usual, all] = [selectScenarios('default'), selectScenarios('all')];
+  assert.deepEqual(
+    usual.map(({ name }) => name),
+    [...DEFAULT_SECONDS.keys()],
+  );
+  assert.ok(new Set(usual).isSubsetOf(new Set(all)) && all.length < scenarios.length);
+  assert.ok([...DEFAULT_SECONDS.values()].reduce((a, b) => a + b) <= parseOptions([], new Date(0)).limitSeconds);
+});
 
-  for (const name of [
-    'produce-100b',
-    'consume-1k',
-    'tail-1k',
-    'open-loop-20k',
-    'closed-loop',
-    'many-producers',
-    'cold-start',
-    'memory',
-  ]) {
-    assert.ok(quick.has(name), name);
-  }
-
-  for (const name of [
-    'produce-100k-lz4',
-    'produce-1k-acks1',
-    'produce-1k-4c',
-    'produce-100b-single',
-    'partitions-1000',
-  ]) {
-    assert.ok(full.has(name) && !quick.has(name), name);
-  }
+test('a fixed rate is not sustained if a backlog builds up, or if that is unknown', () => {
+  assert.equal(findBacklog({ p50Ms: 20, ackP50Ms: 15, lagMs: 210 }), undefined);
+  assert.equal(findBacklog({ ackP50Ms: 15, lagMs: 3 }), undefined);
+  for (const run of [
+    { p50Ms: 150, ackP50Ms: 15, lagMs: 300 },
+    { ackP50Ms: 15, lagMs: 800 },
+    { p50Ms: 1 },
+    { lagMs: 1 },
+  ])
+    assert.match(findBacklog(run)!, /^the rate was not sustained/);
 });
 
 test('patterns select scenarios, and a pattern without a match is an error', () => {
-  const select = (...patterns: string[]): string[] =>
-    selectScenarios(scenarios, patterns, true).map(({ name }) => name);
+  const select = (...patterns: string[]): string[] => selectScenarios(patterns).map(({ name }) => name);
   assert.deepEqual(select('cold-start', 'produce-1k'), ['produce-1k', 'cold-start']);
   assert.equal(select('produce-*').length, 72);
   assert.equal(select('raw-*').length, 30);
@@ -65,7 +59,6 @@ test('derives rates and CPU costs', () => {
     mbPerSecond: 2,
     brokerUsPerRecord: 500,
     brokerMsPerMb: 125,
-    brokerSecondsPerGb: 125,
     brokerCores: 0.25,
     clientCores: 0.5,
   });

@@ -3,7 +3,6 @@
  * with the scenarios produce-1k, consume-1k and open-loop-2k.
  */
 import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { CertificateAuthority } from '@skarab/network/testing';
 import { freePort, HOST } from '../systems/node-files.ts';
 import { Server } from '../systems/server.ts';
@@ -13,33 +12,47 @@ import type { LoadScenario } from './scenario.ts';
 import { createUser, PASSWORD, USER } from './scram-user.ts';
 import { variantOf } from './variant.ts';
 
-function securedServer(protocol: 'SSL' | 'SASL_SSL'): ServerKind {
+const SCRAM = {
+  'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
+  'listener.name.secured.scram-sha-256.sasl.jaas.config':
+    'org.apache.kafka.common.security.scram.ScramLoginModule required;',
+};
+
+/** Returns a server with a secured listener for clients. Several nodes also use TLS for replication and the quorum. */
+export function securedServer(protocol: 'SSL' | 'SASL_SSL', size = 1): ServerKind {
   return {
     async create(system, workDirectory) {
       const ca = new CertificateAuthority('benchmark');
       const { cert, key } = ca.issue('broker', [HOST]);
-      const port = await freePort();
-      const caFile = join(workDirectory, `ca-${port}.pem`);
-      await writeFile(caFile, ca.cert);
       const inline = (pem: string): string => pem.trim().replaceAll('\n', ' ');
+      const addresses: string[] = [];
 
-      const server = await Server.create(system, workDirectory, 1, (listeners) => ({
-        listeners: `${listeners},SECURED://${HOST}:${port}`,
-        'advertised.listeners': `${listeners},SECURED://${HOST}:${port}`,
-        'listener.security.protocol.map': `CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SECURED:${protocol}`,
-        'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
-        'listener.name.secured.scram-sha-256.sasl.jaas.config':
-          'org.apache.kafka.common.security.scram.ScramLoginModule required;',
-        'ssl.keystore.type': 'PEM',
-        'ssl.keystore.key': inline(key),
-        'ssl.keystore.certificate.chain': inline(cert),
-      }));
+      const server = await Server.create(system, workDirectory, size, async (listeners) => {
+        const address = `${HOST}:${await freePort()}`;
+        addresses.push(address);
+        return {
+          listeners: `${listeners},SECURED://${address}`,
+          'advertised.listeners': `${listeners},SECURED://${address}`,
+          'listener.security.protocol.map': `CONTROLLER:${size > 1 ? 'SSL' : 'PLAINTEXT'},PLAINTEXT:PLAINTEXT,SECURED:${protocol}`,
+          ...(protocol === 'SASL_SSL' && SCRAM),
+          'ssl.keystore.type': 'PEM',
+          'ssl.keystore.key': inline(key),
+          'ssl.keystore.certificate.chain': inline(cert),
+          ...(size > 1 && {
+            'inter.broker.listener.name': 'SECURED',
+            'ssl.truststore.type': 'PEM',
+            'ssl.truststore.certificates': inline(ca.cert),
+          }),
+        };
+      });
 
+      const caFile = `${server.nodes[0]!.dataDir}-ca.pem`;
+      await writeFile(caFile, ca.cert);
       const credentials = protocol === 'SASL_SSL' && { user: USER, password: PASSWORD };
-      server.securedAccess = { bootstrap: `${HOST}:${port}`, caFile, ...credentials };
+      server.securedAccess = { bootstrap: addresses.join(','), caFile, ...credentials };
       return server;
     },
-    prepare: (server) => createUser(server.client),
+    ...(protocol === 'SASL_SSL' && { prepare: (server: Server) => createUser(server.client) }),
   };
 }
 

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Samples } from '@skarab/load';
-import { ratioOf, summarize } from './summary.ts';
+import { pairedRatio, verdictOf } from './ratio.ts';
+import { summarize } from './summary.ts';
 
 test('a summary has minimum, median and maximum', () => {
   assert.equal(summarize([]), undefined);
@@ -10,12 +11,30 @@ test('a summary has minimum, median and maximum', () => {
   assert.deepEqual(summarize([10, 2, 9, 4]), { count: 4, min: 2, median: 6.5, max: 10 });
 });
 
-test('a ratio compares medians, and is undefined without both or for a median of 0', () => {
-  const [six, two, zero] = [summarize([5, 6, 7]), summarize([2]), summarize([0])];
-  assert.equal(ratioOf(six, two), 3);
-  assert.equal(ratioOf(six, zero), undefined);
-  assert.equal(ratioOf(six, undefined), undefined);
-  assert.equal(ratioOf(undefined, two), undefined);
+test('a ratio has the t interval of the paired logarithms', () => {
+  // The logarithms are 0, 0.2, 0.4 and 0.6: their standard error is 0.1291, and t is 3.182.
+  const { value, interval } = pairedRatio(
+    [0, 0.2, 0.4, 0.6].map((log, round) => [Math.exp(log) * 10 ** round, 10 ** round]),
+  )!;
+  assert.deepEqual(
+    [value, ...interval!].map((each) => Math.log(each).toFixed(3)),
+    ['0.300', '-0.111', '0.711'],
+  );
+});
+
+test('a ratio needs positive values, and its interval four rounds', () => {
+  assert.equal(pairedRatio([]), undefined);
+  assert.equal(pairedRatio([[1, 0]]), undefined);
+  assert.deepEqual(pairedRatio(Array.from({ length: 3 }, () => [2, 2])), { value: 1 });
+});
+
+test('a ratio whose interval contains 1 is neither a win nor a loss', () => {
+  const verdicts = (low: number, high: number) =>
+    (['higher', 'lower', 'neither'] as const).map((better) => verdictOf({ value: low, interval: [low, high] }, better));
+  assert.deepEqual(verdicts(1.01, 2), ['win', 'loss', 'undecided']);
+  assert.deepEqual(verdicts(0.5, 0.99), ['loss', 'win', 'undecided']);
+  assert.deepEqual(verdicts(0.5, 1.01), ['undecided', 'undecided', 'undecided']);
+  assert.equal(verdictOf({ value: 9 }, 'higher'), 'undecided');
 });
 
 test('quantiles use the nearest rank', () => {

@@ -12,6 +12,8 @@ export const systemNames = ['skarab', 'skarab-threads', 'skarab-4-nodes', 'jvm',
 
 export type SystemName = (typeof systemNames)[number];
 
+const SKARAB_WARMUP_SECONDS = 10;
+
 const formatArgs = ({ propertiesFile, formatOptions }: NodeFiles): string[] => [
   'format',
   '-c',
@@ -25,6 +27,7 @@ const formatArgs = ({ propertiesFile, formatOptions }: NodeFiles): string[] => [
 export const skarabSystem: SystemUnderTest = {
   name: 'skarab',
   storesRecords: true,
+  minWarmupSeconds: SKARAB_WARMUP_SECONDS,
   formatCommand: (files) => ({ program: skarabScripts.storage, args: formatArgs(files) }),
   startCommand: ({ propertiesFile }) => ({ program: skarabScripts.serverStart, args: [propertiesFile] }),
   onHost: (nodes) => skarabHost('skarab', nodes),
@@ -33,6 +36,7 @@ export const skarabSystem: SystemUnderTest = {
 const skarabHost = (name: SystemName, nodes: number): SystemUnderTest => ({
   name,
   storesRecords: true,
+  minWarmupSeconds: SKARAB_WARMUP_SECONDS,
   brokers: nodes,
   formatCommand: skarabSystem.formatCommand,
   startCommand: ({ propertiesFile }) => ({
@@ -45,6 +49,7 @@ const skarabHost = (name: SystemName, nodes: number): SystemUnderTest => ({
 const threadedSystem: SystemUnderTest = {
   name: 'skarab-threads',
   storesRecords: true,
+  minWarmupSeconds: SKARAB_WARMUP_SECONDS,
   formatCommand: skarabSystem.formatCommand,
   startCommand: ({ propertiesFile }) => ({
     program: 'env',

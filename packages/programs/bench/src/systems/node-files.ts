@@ -32,7 +32,7 @@ export type Properties = Readonly<Record<string, string>>;
 /**
  * Properties that override or extend each node's server.properties. The function form receives the node's `listeners`.
  */
-export type AdditionalProperties = Properties | ((listeners: string) => Properties);
+export type AdditionalProperties = Properties | ((listeners: string) => Properties | Promise<Properties>);
 
 interface Ports {
   readonly id: number;
@@ -68,7 +68,7 @@ async function createFiles(
   const propertiesFile = join(directory, 'server.properties');
   const dataDir = join(directory, 'data');
   const common = properties(dataDir, own, all);
-  const specific = typeof additional === 'function' ? additional(common['listeners'] ?? '') : additional;
+  const specific = typeof additional === 'function' ? await additional(common['listeners'] ?? '') : additional;
   const lines = Object.entries({ ...common, ...specific }).map(([k, v]) => `${k}=${v}\n`);
   await writeFile(propertiesFile, lines.join(''));
 
@@ -111,8 +111,13 @@ function properties(
     'share.coordinator.state.topic.min.isr': minIsr,
     'auto.create.topics.enable': 'false',
     'log.segment.delete.delay.ms': '100',
+    'log.initial.task.delay.ms': '500',
   };
 }
+
+const [FIRST_PORT, PORT_COUNT] = [30_000, 2768];
+/** Ports are tried in sequence, so that none is returned twice before its node listens on it. */
+let nextPort = randomInt(PORT_COUNT);
 
 /**
  * Returns a free port. The port is below the range that outgoing connections use, so it is still free when the node
@@ -120,7 +125,7 @@ function properties(
  */
 export async function freePort(): Promise<number> {
   for (;;) {
-    const port = randomInt(30_000, 32_768);
+    const port = FIRST_PORT + (nextPort++ % PORT_COUNT);
     if (await isFree(port)) return port;
   }
 }

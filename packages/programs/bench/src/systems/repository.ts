@@ -1,6 +1,7 @@
 /**
  * Paths in this repository. The package is never installed elsewhere.
  */
+import { spawnSync } from 'node:child_process';
 import { existsSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
@@ -22,6 +23,12 @@ export function describeSkarab(): string {
   const bundle = join(root, 'dist/skarab.mjs');
   if (!existsSync(bundle)) return 'the sources';
   return `${relative(root, bundle)}, built ${statSync(bundle).mtime.toISOString()}, unless a source is newer`;
+}
+
+/** Returns the short hash of the commit, with `-dirty` if there are uncommitted changes. */
+export function describeCommit(): string {
+  const { status, stdout } = spawnSync('git', ['describe', '--always', '--dirty', '--exclude=*'], { cwd: root });
+  return status === 0 ? String(stdout).trim() : 'unknown';
 }
 
 export const kafkaJvmScript = join(root, 'tests/harness/kafka-jvm/kafka-jvm');

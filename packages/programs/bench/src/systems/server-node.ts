@@ -2,6 +2,7 @@
  * One node of a server under test. It can be formatted, started, stopped, killed and restarted, and has a connection
  * for requests.
  */
+import { existsSync, readdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import type { ClientConnection } from '@skarab/connections';
 import { connect, FatalError } from '@skarab/load';
@@ -49,6 +50,12 @@ export class ServerNode {
   get client(): ClientConnection {
     if (this.#client === undefined) throw new Error(`${this.system.name} is not started`);
     return this.#client;
+  }
+
+  /** Returns true if the data directory has a partition of the topic, even one that is being deleted. */
+  hasFilesOf(topic: string): boolean {
+    const partition = new RegExp(`^${topic}-\\d+($|\\.)`);
+    return existsSync(this.dataDir) && readdirSync(this.dataDir).some((name) => partition.test(name));
   }
 
   /** Opens another connection, which the caller must close. */

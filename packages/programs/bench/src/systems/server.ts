@@ -3,7 +3,7 @@
  */
 import { type Admin, type ClientError, Kafka } from '@skarab/client';
 import type { ClientConnection } from '@skarab/connections';
-import { awaitLeaders } from '@skarab/load';
+import { awaitLeaders, now, pause } from '@skarab/load';
 import type { Options } from '../process/line-process.ts';
 import { childrenOf } from '../process/proc-stat.ts';
 import { type AdditionalProperties, createNodeFiles } from './node-files.ts';
@@ -11,6 +11,7 @@ import { ServerNode } from './server-node.ts';
 import type { SystemUnderTest } from './system.ts';
 
 const ADMIN_TIMEOUT_MS = 60_000;
+const DELETION_TIMEOUT_MS = 5000;
 
 export class Server {
   readonly nodes: readonly ServerNode[];
@@ -34,7 +35,7 @@ export class Server {
   ): Promise<Server> {
     const files = await createNodeFiles(workDirectory, system.name, size, properties);
     const server = new Server(files.map((one) => new ServerNode(system, one)));
-    for (const node of server.nodes) await node.format();
+    await Promise.all(server.nodes.map((node) => node.format()));
     return server;
   }
 
@@ -76,10 +77,27 @@ export class Server {
     await awaitLeaders(this.client, name, partitions);
   }
 
-  /** @throws ClientError */
+  /**
+   * Creates a topic whose only replicas are on the first node.
+   *
+   * @throws ClientError
+   */
+  async createTopicOnFirstNode(name: string, partitions: number): Promise<void> {
+    await using admin = this.#admin();
+    await admin.createTopics({ name, assignment: Array.from({ length: partitions }, () => [this.nodes[0]!.id]) });
+    await awaitLeaders(this.client, name, partitions);
+  }
+
+  /**
+   * Deletes a topic, and waits a few seconds at most for its files to disappear, so that `sync` does not write them.
+   *
+   * @throws ClientError
+   */
   async deleteTopic(name: string): Promise<void> {
     await using admin = this.#admin();
     await admin.deleteTopics(name);
+    const deadlineMs = now() + DELETION_TIMEOUT_MS;
+    while (this.nodes.some((node) => node.hasFilesOf(name)) && now() < deadlineMs) await pause(20);
   }
 
   /**
