@@ -3,7 +3,7 @@
  */
 import { type Admin, type ClientError, Kafka } from '@skarab/client';
 import type { ClientConnection } from '@skarab/connections';
-import { awaitLeaders, now, pause } from '@skarab/load';
+import { awaitLeaders, now, pause, retry } from '@skarab/load';
 import type { Options } from '../process/line-process.ts';
 import { childrenOf } from '../process/proc-stat.ts';
 import { type AdditionalProperties, createNodeFiles } from './node-files.ts';
@@ -11,6 +11,7 @@ import { ServerNode } from './server-node.ts';
 import type { SystemUnderTest } from './system.ts';
 
 const ADMIN_TIMEOUT_MS = 60_000;
+const POLL_MS = 20;
 const DELETION_TIMEOUT_MS = 5000;
 
 export class Server {
@@ -74,7 +75,7 @@ export class Server {
     await admin.createTopics({ name, partitions, replicationFactor }).catch((error: ClientError) => {
       if (error.code !== 'TOPIC_ALREADY_EXISTS') throw error;
     });
-    await awaitLeaders(this.client, name, partitions);
+    await this.#awaitServed(admin, name, partitions);
   }
 
   /**
@@ -85,7 +86,7 @@ export class Server {
   async createTopicOnFirstNode(name: string, partitions: number): Promise<void> {
     await using admin = this.#admin();
     await admin.createTopics({ name, assignment: Array.from({ length: partitions }, () => [this.nodes[0]!.id]) });
-    await awaitLeaders(this.client, name, partitions);
+    await this.#awaitServed(admin, name, partitions);
   }
 
   /**
@@ -97,7 +98,7 @@ export class Server {
     await using admin = this.#admin();
     await admin.deleteTopics(name);
     const deadlineMs = now() + DELETION_TIMEOUT_MS;
-    while (this.nodes.some((node) => node.hasFilesOf(name)) && now() < deadlineMs) await pause(20);
+    while (this.nodes.some((node) => node.hasFilesOf(name)) && now() < deadlineMs) await pause(POLL_MS);
   }
 
   /**
@@ -126,6 +127,16 @@ export class Server {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.discard();
+  }
+
+  /**
+   * JVM Kafka publishes a leader before it serves requests. If it rejects an idempotent producer's first batch and then
+   * accepts the second, the producer is stuck with OUT_OF_ORDER_SEQUENCE_NUMBER. So every leader must respond first.
+   */
+  async #awaitServed(admin: Admin, topic: string, partitions: number): Promise<void> {
+    await awaitLeaders(this.client, topic, partitions);
+    const all = Array.from({ length: partitions }, (_, partition) => ({ topic, partition }));
+    await retry(`the leaders of ${topic}`, ADMIN_TIMEOUT_MS, POLL_MS, () => admin.listOffsets(all));
   }
 
   #admin(): Admin {
