@@ -110,3 +110,19 @@ test('a member that joins an empty group does not wait for share.assignment.inte
   epochOf('anna', -1);
   assert.equal(epochOf('bert', 0), first + 2);
 });
+
+test('an empty share group and its states outlive the retention of offsets', () => {
+  const host = new GroupHost({ config: { offsetsRetentionMinutes: 1 } });
+  host.setTopics([orders(2)]);
+  host.elect();
+  const [states] = new Member(host).heartbeat();
+  host.coordinator.onShareStatesInitialized(states!, true, host.nowMs);
+  host.settle();
+
+  host.advance(3 * host.config.offsetsRetentionCheckIntervalMs);
+  assert.deepEqual(
+    [...host.coordinator.groups()].map(({ groupId, stateName }) => [groupId, stateName]),
+    [['g', 'Empty']],
+  );
+  assert.deepEqual(new Member(host).heartbeat(), [], 'a new member continues where the group was');
+});

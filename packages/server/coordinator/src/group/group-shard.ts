@@ -204,13 +204,13 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
     this.deps.timers.schedule(EXPIRATION_KEY, nowMs + intervalMs, intervalMs, (dueMs) => this.#expire(dueMs));
   }
 
-  /** Deletes expired offsets, and empty groups that have no offsets left. */
+  /** Deletes expired offsets, and empty groups that have no offsets left. Share groups stay. */
   #expire(nowMs: number): Decision<null, GroupRecord> {
     const records: GroupRecord[] = [];
     for (const group of this.deps.registry.values()) {
       const { tombstones, hasOffsetsLeft } = expireOffsets(this.deps, group, nowMs);
       for (const record of tombstones) records.push(record);
-      if (hasOffsetsLeft || !group.isEmpty) continue;
+      if (hasOffsetsLeft || !group.isEmpty || !group.canExpire) continue;
       records.push(...group.tombstones());
       endInitialWait(this.deps, group.groupId);
     }

@@ -28,6 +28,8 @@ export interface Group {
   readonly type: GroupType;
   readonly groupId: string;
   readonly isEmpty: boolean;
+  /** Whether the periodic expiry deletes the group once it has neither members nor committed offsets. */
+  readonly canExpire: boolean;
   /** The name of the state in ListGroups. */
   readonly stateName: string;
   asListedGroup(): ListedGroup;

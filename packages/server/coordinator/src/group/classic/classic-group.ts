@@ -35,6 +35,7 @@ import { CONSUMER_PROTOCOL_TYPE, subscribedTopicsOf } from './subscribed-topics.
 
 export class ClassicGroup implements Group {
   readonly type = 'classic';
+  readonly canExpire = true;
   readonly groupId: string;
   readonly members = new Map<string, ClassicMember>();
   /** Member IDs by group instance ID. */

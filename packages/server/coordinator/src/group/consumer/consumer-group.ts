@@ -39,6 +39,7 @@ interface ResolvedRegex {
 
 export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group {
   override readonly type = 'consumer';
+  readonly canExpire = true;
   readonly targets: TargetAssignments;
   readonly partitionEpochs: PartitionEpochs;
   readonly resolvedRegexes: TimelineMap<string, ResolvedRegex>;

@@ -20,6 +20,8 @@ import { NO_STATES, type ShareStatePartitions } from './state-partitions.ts';
 
 export class ShareGroup extends ModernGroup<ShareMember> implements Group {
   override readonly type = 'share';
+  /** Its progress is at the share coordinator, so having no committed offsets does not mean that it is unused. */
+  readonly canExpire = false;
   readonly targets: TimelineMap<string, Assignment>;
   readonly subscriptions: TopicSubscriptions;
   readonly epoch: TimelineValue<{ readonly groupEpoch: number; readonly metadataHash: bigint }>;

@@ -37,6 +37,7 @@ const MAX_STRAY_REPORTS = 10;
 
 export class StreamsGroup extends ModernGroup<StreamsMember> implements Group {
   override readonly type = 'streams';
+  readonly canExpire = true;
   readonly targets: TimelineMap<string, Tasks>;
   readonly processes: TaskProcesses;
   readonly topology: TimelineValue<Topology | null>;
