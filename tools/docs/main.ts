@@ -4,6 +4,7 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { benchmarkDocuments } from '@skarab/bench';
 import { operatorPages } from '@skarab/operator/chart';
 import { wrapFile } from '../format/wrap.ts';
 import { renderCode, withoutOtherCode } from './code.ts';
@@ -25,6 +26,7 @@ const renderRunCode = (old: string): string => withoutOtherCode(renderCode(root,
 const pages = { ...(await settingsPages(root)), ...(await pluginPages(root)), ...operatorPages() };
 
 const documents: Readonly<Record<string, (old: string) => string>> = {
+  ...benchmarkDocuments(),
   'docs/client/README.md': renderRunCode,
   'docs/client/admin.md': renderRunCode,
   'docs/client/consuming.md': renderRunCode,

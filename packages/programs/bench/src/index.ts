@@ -2,6 +2,7 @@ export { connect, Samples } from '@skarab/load';
 export { parseOptions } from './options.ts';
 export { LineProcess } from './process/line-process.ts';
 export { cpuSecondsOf, resetPeak, residentIn, residentOf } from './process/proc-stat.ts';
+export { benchmarkDocuments } from './publish/documents.ts';
 export { describeResults, type Results, renderComparison } from './report/comparison.ts';
 export { selectByName } from './scenarios/catalogue.ts';
 export { JvmInstallation } from './systems/jvm-installation.ts';

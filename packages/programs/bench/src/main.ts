@@ -78,7 +78,8 @@ async function main(): Promise<void> {
     return;
   }
 
-  const selected = selectScenarios(options.scenarios ?? (options.runsAll ? 'all' : 'default'));
+  const usual = options.isQuick ? 'quick' : 'default';
+  const selected = selectScenarios(options.scenarios ?? (options.runsAll ? 'all' : usual));
   const hasSucceeded = await new Bench(options, progress, createWorkDirectory(options)).run(selected, print);
   progress.print(`all results: ${resolve(options.jsonFile)}`);
   if (!hasSucceeded) process.exitCode = 1;

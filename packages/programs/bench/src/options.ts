@@ -58,7 +58,7 @@ Without options, it compares Skarab with JVM Kafka in the default scenarios, whi
   --images           measure size, start and memory of the executable and the image, beside JVM Kafka in an image; about four minutes
   --proxy COMMAND    with --gateway: also measure another REST proxy, which this shell command starts at 127.0.0.1:18083 for the brokers in
                      KAFKA_BOOTSTRAP_SERVERS
-  --quick            a smoke test with short runs and almost no warm-up; about five minutes
+  --quick            a smoke test with one node, short runs and almost no warm-up; about two minutes
   --scenario A,B     run only these scenarios; * matches any characters
   --systems A,B      any of ${systemNames.join(', ')}; the first is compared with the others; default: skarab,jvm
   --rounds N         measured runs per scenario and system; default: up to 12, with --all 6, with --quick 1, in the other benchmarks 3

@@ -85,6 +85,26 @@ test('a run with a fault has no results, and the next round uses the same server
   assert.deepEqual([late!.measurement, inTime!.measurement, pids.size], [{}, { p50Ms: 5, lagMs: 1 }, 1]);
 });
 
+test('after its deadline, a scenario ends its warm-up, says so, and has four rounds', async (t) => {
+  const { servers, raw } = await setUp(t);
+  const events: string[] = [];
+  const scenario: LoadScenario = {
+    ...(selectScenarios(['produce-1k'])[0] as LoadScenario),
+    run: async () => ({ brokerUsPerRecord: 1, jitPercent: 50 }),
+  };
+
+  await new LoadRunner(scenario, {
+    servers,
+    loads: { raw, driver: raw },
+    runSize: { ...runSize, rounds: 12, maxWarmups: 40 },
+    deadlineMs: 0,
+    onWarmupRun: () => void events.push('warm-up'),
+    onNotWarm: () => void events.push('not warm'),
+    onRun: ({ round }) => void events.push(String(round)),
+  }).run([{ ...nullSystem, storesRecords: true }]);
+  assert.deepEqual(events, ['warm-up', 'not warm', '1', '2', '3', '4']);
+});
+
 test('a load process reports errors and accepts further loads', async (t) => {
   const { raw } = await setUp(t);
   await assert.rejects(raw.run('raw-produce', { topic: 'x' }, 5000), /missing option bootstrap/);

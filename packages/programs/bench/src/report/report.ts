@@ -35,7 +35,7 @@ export interface ScenarioResult extends ScenarioInfo {
 export interface Report {
   readonly startedAt: string;
   readonly seconds: number;
-  /** Ends in `-dirty` if there were uncommitted changes. */
+  /** Ends in `-dirty` if a package had uncommitted changes. */
   readonly commit: string;
   readonly kafkaVersion: string;
   readonly machine: Readonly<Record<string, string | number>>;

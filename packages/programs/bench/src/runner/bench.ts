@@ -57,7 +57,7 @@ export class Bench {
     this.#progress.print('preparing JVM Kafka, the Java driver and the raw load generator');
     const installation = await JvmInstallation.open();
     const systems = this.#options.systems.map((name) => systemOf(name, installation));
-    const start = () => startLoads(installation, this.#workDirectory, isQuick ? 0.3 : 2);
+    const start = () => startLoads(installation, this.#workDirectory, isQuick ? 0.3 : 1);
     let loads = await start();
 
     try {

@@ -29,7 +29,7 @@ export interface LoadContext {
   readonly onNotWarm: (system: SystemUnderTest) => void;
 }
 
-/** The warm-up ends in time for this many rounds. */
+/** The warm-up ends in time for this many rounds, with two runs to spare. */
 const RESERVED_ROUNDS = 6;
 /** A new server has runs of at least this length, to spend less time between runs. Longer ones would fill the disk. */
 const NEW_SERVER_RUN_SECONDS = 5;
@@ -41,8 +41,8 @@ export class LoadRunner {
   readonly #failed = new Set<SystemUnderTest>();
   readonly #filled = new Map<SystemUnderTest, string>();
   #topics = 0;
-  /** The shortest time so far for a run, with its preparation. */
-  #runMs = Number.POSITIVE_INFINITY;
+  /** The time of the last run of the usual length, with its preparation; 0 before the first. */
+  #runMs = 0;
 
   constructor(scenario: LoadScenario, context: LoadContext) {
     this.#scenario = scenario;
@@ -76,7 +76,7 @@ export class LoadRunner {
     const runs: Measurement[] = [];
 
     while (dueSeconds > 0 || !isWarm(runs)) {
-      const isLate = runs.length > 0 && now() + (RESERVED_ROUNDS * systemCount + 1) * this.#runMs > deadlineMs;
+      const isLate = runs.length > 0 && now() + (RESERVED_ROUNDS * systemCount + 2) * this.#runMs > deadlineMs;
       if (dueSeconds <= 0 && (isLate || runs.length >= runSize.maxWarmups)) return onNotWarm(system);
 
       const startMs = now();
@@ -118,7 +118,7 @@ export class LoadRunner {
     const measurement = await scenario.run(target);
     if (scenario.fill === undefined) await server.deleteTopic(topic);
     await settle();
-    this.#runMs = Math.min(this.#runMs, now() - startMs);
+    if (seconds === this.#seconds) this.#runMs = now() - startMs;
 
     if ((measurement.failures ?? 0) > 0) throw new Error(`${measurement.failures} records failed`);
     return measurement;

@@ -39,24 +39,27 @@ export const scenarios: readonly Scenario[] = [
  * pays for its start and warm-up.
  */
 export const DEFAULT_SECONDS: ReadonlyMap<string, number> = new Map([
-  ['production', 325],
-  ['replication', 255],
+  ['production', 310],
+  ['replication', 275],
   ['produce-1k', 140],
-  ['produce-100b-4c', 65],
-  ['produce-100k-4c', 65],
-  ['consume-1k', 60],
-  ['raw-fetch-64k-16conn', 60],
-  ['open-loop-20k', 120],
+  ['produce-100b-4c', 60],
+  ['produce-100k-4c', 60],
+  ['consume-1k', 75],
+  ['raw-fetch-64k-16conn', 65],
+  ['open-loop-20k', 115],
   ['cold-start', 60],
 ]);
 
 /**
- * Returns the scenarios of the default run, of the full run, or those whose names match a pattern.
+ * Returns the scenarios of a kind of run, or those whose names match a pattern. The quick run leaves out the clusters,
+ * because cold JVMs cannot sustain their rates.
  *
  * @throws Error if a pattern matches no scenario.
  */
-export function selectScenarios(selection: 'default' | 'all' | readonly string[]): Scenario[] {
+export function selectScenarios(selection: 'default' | 'quick' | 'all' | readonly string[]): Scenario[] {
   if (selection === 'all') return scenarios.filter(({ set }) => set === 'full');
+  if (selection === 'quick')
+    return selectScenarios('default').filter((one) => !fixedRateScenarios.some(({ name }) => name === one.name));
   if (selection !== 'default') return selectByName(scenarios, selection);
   return [...DEFAULT_SECONDS.keys()].flatMap((name) => selectByName(scenarios, [name]));
 }

@@ -25,10 +25,11 @@ export function describeSkarab(): string {
   return `${relative(root, bundle)}, built ${statSync(bundle).mtime.toISOString()}, unless a source is newer`;
 }
 
-/** Returns the short hash of the commit, with `-dirty` if there are uncommitted changes. */
+/** Returns the short hash of the commit, with `-dirty` if a package has uncommitted changes. */
 export function describeCommit(): string {
-  const { status, stdout } = spawnSync('git', ['describe', '--always', '--dirty', '--exclude=*'], { cwd: root });
-  return status === 0 ? String(stdout).trim() : 'unknown';
+  const git = (...args: string[]): string => String(spawnSync('git', args, { cwd: root }).stdout ?? '').trim();
+  const isDirty = git('status', '--porcelain', 'packages') !== '';
+  return `${git('rev-parse', '--short', 'HEAD') || 'unknown'}${isDirty ? '-dirty' : ''}`;
 }
 
 export const kafkaJvmScript = join(root, 'tests/harness/kafka-jvm/kafka-jvm');
@@ -49,3 +50,5 @@ export const streamsProgram = join(root, 'tests/interop/streams/speed/main.ts');
 export const tieringProgram = join(root, 'tests/interop/tiered/speed/main.ts');
 export const imagesProgram = join(root, 'tests/interop/containers/speed/main.ts');
 export const resultsDirectory = join(root, 'bench-results');
+export const publishedFile = join(root, 'docs/benchmarks.json');
+export const docsProgram = join(root, 'tools/docs/main.ts');

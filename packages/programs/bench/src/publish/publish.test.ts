@@ -1,0 +1,91 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import type { Report, Run, ScenarioResult } from '../report/report.ts';
+import { DEFAULT_SECONDS, selectScenarios } from '../scenarios/catalogue.ts';
+import { renderChart } from './chart.ts';
+import { fillResults } from './markdown.ts';
+import { formatPublished, merge, toPublished } from './published.ts';
+import { summaryGroups } from './summary-rows.ts';
+
+const report: Report = {
+  startedAt: '2026-01-02T03:04:05.000Z',
+  seconds: 1,
+  commit: 'abc',
+  kafkaVersion: '4.4.0',
+  machine: { cpus: 2, cpu: 'Z80', node: 'v26' },
+  settings: {},
+  systems: ['skarab', 'jvm'],
+  scenarios: [],
+};
+
+/** Returns a result in which every metric has these values. A string is the error of a failed run. */
+function resultOf(name: string, values: Record<'skarab' | 'jvm', readonly (number | string)[]>): ScenarioResult {
+  const { about, metrics } = selectScenarios([name])[0]!;
+  const runs = Object.entries(values).flatMap(([system, all]) =>
+    all.map((value, index): Run => {
+      const identity = { scenario: name, system, round: index + 1 };
+      if (typeof value === 'string') return { ...identity, measurement: {}, error: value };
+      return { ...identity, measurement: Object.fromEntries(metrics.map((metric) => [metric, value])) };
+    }),
+  );
+  return { name, about, metrics, runs, warmupRuns: [], notWarm: [] };
+}
+
+const twice = { skarab: [2000, 2000, 2000, 2000], jvm: [1000, 1000, 1000, 1000] };
+const published = (name: string, values = twice) => toPublished(report, resultOf(name, values));
+const block = (name: string): string => `<!-- results: ${name} -->\nold\n<!-- end results -->`;
+
+test('a round in which one system failed is left out for both, and becomes a caveat', () => {
+  const result = resultOf('cold-start', { skarab: [1, 'too slow: 5 ms', 3, 4, 5], jvm: [6, 7, 8, 9, 10] });
+  const { metrics, caveats } = toPublished(report, { ...result, notWarm: ['jvm'] });
+  assert.deepEqual(metrics.firstAckMs, { skarab: [1, 3, 4, 5], jvm: [6, 8, 9, 10] });
+  assert.deepEqual(caveats, [
+    'Skarab failed in 1 more of the rounds (too slow).',
+    'The warm-up of JVM Kafka ended before its CPU time had settled.',
+  ]);
+});
+
+test('a scenario with fewer than four complete rounds is rejected', () => {
+  const result = resultOf('cold-start', { skarab: [1, 2, 3, 4], jvm: [1, 2, 'gone', 4] });
+  assert.throws(() => toPublished(report, result), /completed 3 rounds, but an interval needs 4/);
+});
+
+test('a partial run replaces only its scenarios, and the file keeps every value', () => {
+  const rerun = { ...published('production'), commit: 'def' };
+  const merged = merge([published('production'), published('cold-start')], [rerun]);
+  assert.deepEqual(
+    merged.map(({ name, commit }) => `${name} ${commit}`),
+    ['production def', 'cold-start abc'],
+  );
+  assert.deepEqual(JSON.parse(formatPublished(merged)), merged);
+});
+
+test('the summary shows wins, losses and undecided rows', () => {
+  const noisy = { skarab: [1, 4, 1, 4], jvm: [2, 2, 2, 2] };
+  const all = [published('produce-1k'), published('cold-start'), published('consume-1k', noisy)];
+  const text = fillResults(block('summary'), all, 'chart.svg');
+  assert.match(text, /one producer \| 2,000\/s \| 1,000\/s \| 2\.00× \(2\.00 to 2\.00\) \| better \|/);
+  assert.match(text, /when idle \| 2,000 MiB \| 1,000 MiB \| 2\.00× .* \| \*\*worse\*\* \|/);
+  assert.match(text, /one consumer .* 1\.00× \(0\.28 to 3\.57\) \| undecided \|/);
+  assert.equal(fillResults(text, all, 'chart.svg'), text);
+});
+
+test('a block without published results keeps its text', () => {
+  assert.equal(fillResults(block('production'), [published('cold-start')], ''), block('production'));
+});
+
+test('the chart has wins on the right and losses on the left, whichever direction is better', () => {
+  const chart = renderChart([published('produce-1k'), published('cold-start')]);
+  const xOf = (pattern: RegExp): number => Number(pattern.exec(chart)![1]);
+  const equal = xOf(/class="par" d="M(\d+)/);
+  assert.ok(xOf(/class="win">.*cx="(\d+)"/) > equal && xOf(/class="loss">.*cx="(\d+)"/) < equal);
+});
+
+test('every default scenario has rows in the summary, and a block in docs/benchmarks.md', () => {
+  const page = readFileSync(join(import.meta.dirname, '../../../../../docs/benchmarks.md'), 'utf8');
+  const blocks = Array.from(page.matchAll(/<!-- results: (\S+) -->/g), ([, name]) => name);
+  assert.deepEqual(blocks, ['summary', ...DEFAULT_SECONDS.keys()]);
+  for (const name of DEFAULT_SECONDS.keys()) assert.equal(summaryGroups([published(name)]).length, 1, name);
+});
