@@ -9,6 +9,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { freeMemory } from '@skarab/base';
 
 const SLICE_BYTES = 1 << 19;
 const BUCKET = 'bucket';
@@ -28,6 +29,7 @@ export class DistantStore implements Disposable {
   readonly #delayMs: number;
   readonly #bytesPerMs: number;
   #uploadCount = 0;
+  #reserved = Buffer.alloc(0);
 
   static async start(delayMs: number, bytesPerSecond: number): Promise<DistantStore> {
     const store = new DistantStore(delayMs, bytesPerSecond);
@@ -52,6 +54,14 @@ export class DistantStore implements Disposable {
       'rsm.config.storage.aws.access.key.id': 'any',
       'rsm.config.storage.aws.secret.access.key': 'any',
     };
+  }
+
+  /**
+   * Allocates and touches the memory for the next `size` bytes of uploads. Otherwise the page faults of this store take
+   * more CPU time than the broker's upload, on the same cores.
+   */
+  reserve(size: number): void {
+    this.#reserved = Buffer.allocUnsafeSlow(size).fill(1);
   }
 
   [Symbol.dispose](): void {
@@ -100,16 +110,24 @@ export class DistantStore implements Disposable {
   }
 
   async #receive(request: IncomingMessage): Promise<Buffer> {
-    const [body, startMs] = [Buffer.allocUnsafeSlow(Number(request.headers['content-length'] ?? 0)), performance.now()];
+    const [body, startMs] = [this.#allocate(Number(request.headers['content-length'] ?? 0)), performance.now()];
     let [position, paced] = [0, 0];
     for await (const chunk of request as AsyncIterable<Buffer>) {
       position += chunk.copy(body, position);
       this.receivedBytes += chunk.length;
+      freeMemory(chunk);
       if (position - paced < SLICE_BYTES) continue;
       paced = position;
       await this.#pace(startMs, position);
     }
     return body;
+  }
+
+  #allocate(size: number): Buffer {
+    if (size > this.#reserved.length) return Buffer.allocUnsafeSlow(size);
+    const memory = this.#reserved.subarray(0, size);
+    this.#reserved = this.#reserved.subarray(size);
+    return memory;
   }
 
   async #send(parts: readonly Buffer[], { method, headers }: IncomingMessage, response: ServerResponse): Promise<void> {

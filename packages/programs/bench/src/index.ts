@@ -1,5 +1,6 @@
 export { connect, Samples } from '@skarab/load';
 export { parseOptions } from './options.ts';
+export { readCpu } from './process/cpu-usage.ts';
 export { LineProcess } from './process/line-process.ts';
 export { cpuSecondsOf, resetPeak, residentIn, residentOf } from './process/proc-stat.ts';
 export { benchmarkDocuments } from './publish/documents.ts';

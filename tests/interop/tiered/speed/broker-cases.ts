@@ -23,6 +23,9 @@ export interface BrokerCase {
   run(stage: Stage, runSize: Effort): Promise<Results[]>;
 }
 
+/** The label of a result that is meaningful only for Skarab. */
+export const ON_EVENT_LOOP = 'event loop CPU ms for each MB';
+
 const SEGMENTS = 4;
 const PRODUCE_RATE = 2000;
 
@@ -64,13 +67,16 @@ async function backlog(stage: Stage, runSize: Effort): Promise<Results[]> {
 
   const measure = async (rate = PRODUCE_RATE) => {
     const [startMs, startCpu, startBytes] = [performance.now(), stage.cpuSeconds, store.receivedBytes];
+    const startLoop = stage.eventLoopSeconds;
     const result = await stage.load('open-loop', 'live', { rate, linger: 0, follow: false, seconds: runSize.seconds });
     assert.equal(result['failures'], 0);
     const [seconds, bytes] = [(performance.now() - startMs) / 1000, store.receivedBytes - startBytes];
-    return { p99: result['ackP99Ms']!, copied: bytes / 1e6 / seconds, cores: (stage.cpuSeconds - startCpu) / seconds };
+    const [cores, loop] = [(stage.cpuSeconds - startCpu) / seconds, (stage.eventLoopSeconds - startLoop) / seconds];
+    return { p99: result['ackP99Ms']!, copied: bytes / 1e6 / seconds, cores, loop };
   };
 
   await smallTopic(stage);
+  store.reserve(topics.length * SEGMENTS * runSize.segmentBytes);
   await warmUp(runSize, () => measure(5 * PRODUCE_RATE));
   execFileSync('sync');
   const before = await inRounds(runSize.rounds, () => measure());
@@ -80,11 +86,12 @@ async function backlog(stage: Stage, runSize: Effort): Promise<Results[]> {
   await waitFor('the first copy', async () => store.receivedBytes > startBytes + 32 * MIB);
 
   const during = await inRounds(runSize.rounds, () => measure());
-  return during.map(({ p99, copied, cores }, round) => ({
+  return during.map(({ p99, copied, cores, loop }, round) => ({
     'ms of p99 without copying': before[round]!.p99,
     'ms of p99 while copying': p99,
     'copied MB/s': copied,
     'CPU ms for each copied MB': (1000 * (cores - before[round]!.cores)) / copied,
+    [ON_EVENT_LOOP]: (1000 * (loop - before[round]!.loop)) / copied,
     ...peakOf(stage),
   }));
 }
@@ -95,12 +102,13 @@ async function read(stage: Stage, runSize: Effort): Promise<Results[]> {
   const measure = async (topic: string): Promise<Results> => {
     execFileSync('sync');
     resetPeak(stage.node.pid!);
-    const [startCpu, startRequests] = [stage.cpuSeconds, stage.store.counts['GET']!];
+    const [startCpu, startLoop, startRequests] = [stage.cpuSeconds, stage.eventLoopSeconds, stage.store.counts['GET']!];
     const records = (SEGMENTS * runSize.segmentBytes) / RECORD_BYTES;
     const { bytes, seconds } = await stage.load('consume', topic, { records });
     return {
       'MB/s': bytes! / 1e6 / seconds!,
       'CPU ms for each MB': (1e9 * (stage.cpuSeconds - startCpu)) / bytes!,
+      [ON_EVENT_LOOP]: (1e9 * (stage.eventLoopSeconds - startLoop)) / bytes!,
       'requests for each GiB': ((stage.store.counts['GET']! - startRequests) * 1024 * MIB) / bytes!,
       ...peakOf(stage),
     };

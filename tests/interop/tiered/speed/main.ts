@@ -23,18 +23,18 @@ import { Progress } from '@skarab/command-line';
 import { exitOnSignals } from '../../../harness/cluster/exit-on-signals.ts';
 import { requireKafkaJvm } from '../../../harness/kafka-jvm/jvm.ts';
 import { requireThirdParty, skarab } from '../../harness.ts';
-import { brokerCases } from './broker-cases.ts';
+import { brokerCases, ON_EVENT_LOOP } from './broker-cases.ts';
 import { startsWith } from './many-segments.ts';
 import { MIB, pluginSystem, Stage, type System } from './stage.ts';
 
-/** A JVM's CPU time for a record falls for about a minute, and it has that much load before the first measurement. */
-const WARM_UP_MS = { skarab: 5000, jvm: 20_000 };
+/** For each kind of load. Both brokers and the Java clients compile their code for about that long. */
+const WARM_UP_MS = 20_000;
 const startCase = { name: 'start', about: 'Skarab starts with a million remote segments in 100 partitions' };
 
 exitOnSignals();
 // These are the flags of Kafka's own script.
 Object.assign(process.env, { KAFKA_HEAP_OPTS: '-Xms1G -Xmx1G', KAFKA_JVM_PERFORMANCE_OPTS: '' });
-const { scenarios, systems, isQuick, runSize } = parseOptions(process.argv.slice(2), new Date());
+const { scenarios, systems, isQuick, runSize } = parseOptions(['--tiered', ...process.argv.slice(2)], new Date());
 const selected = selectByName([...brokerCases, startCase], scenarios ?? ['*']);
 const cases = brokerCases.filter((one) => selected.includes(one));
 const progress = new Progress(process.stderr);
@@ -59,13 +59,22 @@ for (const system of cases.length === 0 ? [] : systems.filter((name) => name ===
       rounds: runSize.rounds,
       segmentBytes: (isQuick ? 64 : 256) * MIB,
       seconds: isQuick ? 1 : 5,
-      warmUpMs: isQuick ? 0 : WARM_UP_MS[system],
+      warmUpMs: isQuick ? 0 : WARM_UP_MS,
     });
     for (const run of runs) progress.print(`${one.name} ${system}: ${describeResults(run)}`);
     results.get(one)!.set(system, runs);
   }
 }
-for (const [{ name, about }, runs] of results) console.log(renderComparison(`${name}: ${about}`, runs));
+for (const [{ name, about }, runs] of results) {
+  const common = [...runs].map(
+    ([system, all]) => [system, all.map(({ [ON_EVENT_LOOP]: _, ...rest }) => rest)] as const,
+  );
+  console.log(renderComparison(`${name}: ${about}`, new Map(common)));
+  const own = (runs.get('skarab') ?? []).flatMap(({ [ON_EVENT_LOOP]: ms }) =>
+    ms === undefined ? [] : { [ON_EVENT_LOOP]: ms },
+  );
+  if (own.length > 0) console.log(renderComparison(`${name}: the event loop`, new Map([['skarab', own]])));
+}
 
 if (selected.includes(startCase) && systems.includes('skarab')) {
   const title = `${startCase.name}: ${startCase.about}`;

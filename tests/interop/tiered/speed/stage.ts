@@ -7,7 +7,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { cpuSecondsOf, type LineProcess } from '@skarab/bench';
+import { cpuSecondsOf, type LineProcess, readCpu } from '@skarab/bench';
 import { type Admin, Kafka, type OffsetSpec } from '@skarab/client';
 import { ApiKey, newProduceRequest, newTopicProduceData, type ProduceResponse } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
@@ -105,6 +105,11 @@ export class Stage implements AsyncDisposable {
 
   get cpuSeconds(): number {
     return cpuSecondsOf(this.node.pid!)!;
+  }
+
+  /** The CPU time of the event loop. Only Skarab's is meaningful. */
+  get eventLoopSeconds(): number {
+    return readCpu(this.node.pid!).secondsByThread.get(this.node.pid!)!;
   }
 
   /** Runs a load of the official Java clients on the only partition of a topic. */
