@@ -48,6 +48,12 @@ export class Downloads {
     this.#deps = deps;
   }
 
+  /** Returns whether the byte at `position` is cached or being downloaded. */
+  has(segment: OpenSegment, position: number): boolean {
+    const [page] = pageStarts(segment, position, position + 1);
+    return this.#hasPage(keyOf(segment, page!));
+  }
+
   /**
    * Starts downloading the blocks of a range that are not cached. The downloads are split at multiples of `step`, which
    * must be a multiple of the block size.
@@ -57,7 +63,7 @@ export class Downloads {
     const runs: { readonly start: number; end: number }[] = [];
     for (const page of pageStarts(segment, start, Math.min(end, fileSize))) {
       const [key, block, last] = [keyOf(segment, page), page - (page % blockSize), runs.at(-1)];
-      if (page < (last?.end ?? 0) || this.#byPage.has(key) || this.#deps.cache.get(key) !== undefined) continue;
+      if (page < (last?.end ?? 0) || this.#hasPage(key)) continue;
       const blockEnd = Math.min(block + blockSize, fileSize);
       if (last?.end === block && block % step !== 0) last.end = blockEnd;
       else runs.push({ start: block, end: blockEnd });
@@ -105,6 +111,10 @@ export class Downloads {
   forget(id: string): void {
     this.#deps.cache.clear(`${id}/`);
     this.#deps.disk?.delete(`${id}/`);
+  }
+
+  #hasPage(key: string): boolean {
+    return this.#byPage.has(key) || this.#deps.cache.get(key) !== undefined;
   }
 
   #register(segment: OpenSegment, start: number, end: number): Download {

@@ -86,6 +86,21 @@ test('readers that have reached the end leave their share of the cache to the ne
   assert.ok(clock.monotonicMs() - startMs < 500, `${clock.monotonicMs() - startMs} ms`);
 });
 
+test('prefetches again for a reader whose prefetched pages are gone', async () => {
+  const sample = sampleSegment(48 * MIB);
+  const { store, clock, finish } = await setUp([sample]);
+  const readBetween = async (fromMiB: number, toMiB: number): Promise<void> => {
+    for (let mib = fromMiB; mib < toMiB; mib++) await readRange(store, sample.segment, mib * MIB, MIB, []);
+  };
+  await finish(readBetween(0, 8));
+  await finish(sleep(clock, 60_000), 1000);
+  assert.equal(store.stats.caches.memory.size, 0);
+
+  const startMs = clock.monotonicMs();
+  await finish(readBetween(8, 48));
+  assert.ok(clock.monotonicMs() - startMs < 300, `${clock.monotonicMs() - startMs} ms`);
+});
+
 test('ten readers cost no more requests than one', async () => {
   const samples = segments(2, 6 * MIB);
   const counts: number[] = [];

@@ -6,7 +6,7 @@ import type { Bucket } from './bucket.ts';
 import { DiskCache } from './cache/disk-cache.ts';
 import { DownloadQueue } from './cache/download-queue.ts';
 import { PageCache } from './cache/page-cache.ts';
-import { Readers } from './cache/readers.ts';
+import { type Reader, Readers } from './cache/readers.ts';
 import { Downloads } from './downloads.ts';
 import { PAGE_SIZE } from './format/pieces.ts';
 import type { OpenSegment, SegmentMetadataCache } from './segment-metadata-cache.ts';
@@ -32,7 +32,7 @@ const AHEAD_SHARE = 0.7;
 const FIRST_BYTES = 5 * PAGE_SIZE;
 const MAX_REQUEST_BYTES = 16 << 20;
 const MAX_STEPS_AHEAD = 64;
-const MAX_SEGMENTS_AHEAD = 16;
+export const MAX_SEGMENTS_AHEAD = 16;
 const IDLE_MS = 30_000;
 
 export class SegmentReader {
@@ -91,11 +91,14 @@ export class SegmentReader {
       const window = following === undefined ? 0 : Math.min(this.#readers.windowOf(reader), this.#limits.prefetchSize);
       const stepEnd = Math.ceil(end / step) * step;
 
+      // If a prefetch has failed or its pages were evicted, later ones may be missing too.
+      if (!this.#downloads.has(open, end - 1)) reader.requestedEnds.clear();
+
       // A new reader waits only for a small download. The following bytes are prefetched in parallel.
       const isNewReader = open.positions === undefined && reader.progress <= FIRST_BYTES;
       const loadEnd = isNewReader ? Math.max(end, position + Math.min(step, FIRST_BYTES)) : stepEnd;
       const reading = this.#downloads.read(open, position, target, loadEnd, Math.max(step, this.#largestStepOf(open)));
-      if (window > 0) this.#loadAhead(open, end, window, following!);
+      if (window > 0) this.#loadAhead(reader, open, end, window, following!);
       if (following !== undefined) this.#readers.releaseIfDone(reader, following);
       this.#noteUse();
       await reading;
@@ -135,24 +138,30 @@ export class SegmentReader {
     return Math.min(largest, PAGE_SIZE * 2 ** Math.max(0, Math.floor(Math.log2(this.#readers.share / 2 / PAGE_SIZE))));
   }
 
-  #loadAhead(segment: OpenSegment, position: number, window: number, following: Iterable<StoredSegment>): void {
-    this.#requestAhead(segment, position, window);
+  #loadAhead(
+    reader: Reader,
+    segment: OpenSegment,
+    position: number,
+    window: number,
+    following: Iterable<StoredSegment>,
+  ): void {
+    this.#requestAhead(reader, segment, position, window);
     let [left, count] = [window - (segment.fileSize - position), 0];
     // Manifests are prefetched one window earlier than data, so that the data downloads need not wait for them.
     if (left <= -window) return;
     for (const next of following) {
       const open = this.#metadataCache.peek(next);
-      if (open !== undefined) this.#requestAhead(open, 0, left);
-      else if (!this.#opening.has(next.id) && !this.#metadataCache.isBusy) void this.#openAhead(next, left);
+      if (open !== undefined) this.#requestAhead(reader, open, 0, left);
+      else if (!this.#opening.has(next.id) && !this.#metadataCache.isBusy) void this.#openAhead(reader, next, left);
       left -= next.size;
       if (left <= -window || ++count === MAX_SEGMENTS_AHEAD) return;
     }
   }
 
-  async #openAhead(segment: StoredSegment, window: number): Promise<void> {
+  async #openAhead(reader: Reader, segment: StoredSegment, window: number): Promise<void> {
     this.#opening.add(segment.id);
     try {
-      this.#requestAhead(await this.#metadataCache.open(segment), 0, window);
+      this.#requestAhead(reader, await this.#metadataCache.open(segment), 0, window);
     } catch {
       // A prefetch error is ignored. If the error persists, the reader gets it when it reaches that segment.
     } finally {
@@ -164,12 +173,17 @@ export class SegmentReader {
    * Prefetches data, but only in full-size download requests. Otherwise each small advance of the prefetch window would
    * cause a small request.
    */
-  #requestAhead(segment: OpenSegment, position: number, window: number): void {
+  #requestAhead({ requestedEnds }: Reader, segment: OpenSegment, position: number, window: number): void {
     if (window <= 0 || !this.#queue.acceptsAhead || this.#closing.aborted) return;
     const step = this.#stepOf(segment);
     const limit = position + Math.min(window, MAX_STEPS_AHEAD * step);
     const end = limit >= segment.fileSize ? segment.fileSize : limit - (limit % step);
-    if (end > position) this.#downloads.request(segment, position, end, step, false);
+    // Skip what earlier reads have requested. Looking up every page of the window took a fifth of a read's CPU time.
+    const start = Math.max(position, requestedEnds.get(segment.id) ?? 0);
+    if (end > start) {
+      this.#downloads.request(segment, start, end, step, false);
+      requestedEnds.set(segment.id, end);
+    }
     this.#noteUse();
   }
 

@@ -14,6 +14,8 @@ export interface Reader {
   /** How many bytes the reader has read sequentially. */
   progress: number;
   seenMs: number;
+  /** The position up to which prefetches were requested, by segment ID. */
+  readonly requestedEnds: Map<string, number>;
 }
 
 /** A read belongs to an existing reader if it begins within this distance of that reader's `end`. */
@@ -47,10 +49,11 @@ export class Readers {
       if (found === undefined && continues(reader, segment, start)) found = reader;
       else if (nowMs - reader.seenMs > SILENCE_MS || this.#readers.size > MAX_READERS) this.#readers.delete(reader);
     }
-    const reader = found ?? { segment, end: start, progress: 0, seenMs: nowMs };
+    const reader = found ?? { segment, end: start, progress: 0, seenMs: nowMs, requestedEnds: new Map() };
     const oldEnd = reader.segment.id === segment.id ? reader.end : start;
     reader.progress += Math.max(0, end - Math.max(start, oldEnd));
     reader.end = Math.max(oldEnd, end);
+    if (reader.segment.id !== segment.id) reader.requestedEnds.delete(reader.segment.id);
     reader.segment = segment;
     reader.seenMs = nowMs;
     this.#readers.delete(reader);
