@@ -12,6 +12,7 @@ const ENTRIES = {
   'writer-thread': 'packages/shared/storage/src/write-behind/writer-thread.ts',
   'network-thread': 'packages/shared/network/src/threads/network-thread.ts',
   'inspector-thread': 'packages/server/log/src/host/inspector/inspector-thread.ts',
+  'store-thread': 'packages/server/tiered/src/objects/threads/store-thread.ts',
   'parquet-thread': 'packages/services/connect-s3/src/formats/parquet-thread.ts',
   'plugin-thread': 'packages/services/connect/src/plugins/plugin-thread.ts',
   'cel-thread': 'packages/services/console/src/filter/cel-thread.ts',

@@ -8,25 +8,24 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ContainerSASPermissions } from '@azure/storage-blob';
-import { foregroundClock as clock, silentLogger, systemRandom } from '@skarab/base';
+import { foregroundClock as clock, silentLogger } from '@skarab/base';
 import type { ObjectStore } from '@skarab/object-store';
 import { AzureStore } from '@skarab/object-store/azure';
 import { GcsStore } from '@skarab/object-store/gcs';
 import { S3Store } from '@skarab/object-store/s3';
 import { objectStoreContract, piecesOf } from '@skarab/object-store/testing';
-import { MemoryStorage } from '@skarab/storage';
-import { openSegmentStore, parseStoreSettings } from '@skarab/tiered/objects';
+import { openThreadedStore, parseStoreSettings } from '@skarab/tiered';
 import { assertReadable, sampleSegment, unpaced } from '@skarab/tiered/objects/testing';
 import { startS3Server } from '../../harness/s3/s3-server.ts';
 import { startAzurite, startGcsEmulator } from '../../harness/tiered/emulators.ts';
 import { requireThirdParty, scratchDirectory } from '../harness.ts';
 
 const { signal } = unpaced;
-const context = { clock, random: systemRandom, logger: silentLogger, storage: new MemoryStorage() };
+const context = { clock, logger: silentLogger };
 
-/** Checks the store, and then copies, reads and deletes a segment. */
+/** Checks the store, and then copies, reads and deletes a segment. The store runs in threads, as in a broker. */
 async function use(properties: Record<string, string>): Promise<void> {
-  const store = await openSegmentStore(parseStoreSettings(new Map(Object.entries(properties))), context);
+  const store = await openThreadedStore(parseStoreSettings(new Map(Object.entries(properties))), context);
   try {
     await store.check(signal);
     const sample = sampleSegment(600_000, 1);

@@ -36,5 +36,5 @@ export type { MaintenanceIntervals } from './host/log-maintenance.ts';
 export { LogManager } from './host/log-manager.ts';
 export type { CreateLogOptions, LogManagerOptions } from './host/log-manager-options.ts';
 export { closePartitionLog, openPartitionLog, openPartitionLogNow } from './host/open-log.ts';
-export { runSteps } from './host/run-steps.ts';
+export { inspectSegment, type SegmentContent } from './host/segment-content.ts';
 export { versionedFiles } from './host/versioned-files.ts';

@@ -1,8 +1,7 @@
 /** Checks the object store of tiered storage, as a node with these properties would use it. */
-import { ConfigError, foregroundClock, KafkaError, silentLogger, systemRandom } from '@skarab/base';
+import { ConfigError, foregroundClock, KafkaError, silentLogger } from '@skarab/base';
 import type { BrokerConfig } from '@skarab/config';
-import { MemoryStorage } from '@skarab/storage';
-import { openSegmentStore, parseStoreSettings } from '@skarab/tiered/objects';
+import { openThreadedStore, parseStoreSettings } from '@skarab/tiered';
 import { type Finding, failed, ok, warning } from './finding.ts';
 
 /**
@@ -21,13 +20,8 @@ export async function* checkTieredStore(config: BrokerConfig, timeoutMs: number)
   try {
     const settings = parseStoreSettings(config.originals, prefix);
     for (const note of settings.notes) yield warning('Store', note, 'Remove or correct it.');
-    const context = {
-      clock: foregroundClock,
-      random: systemRandom,
-      logger: silentLogger,
-      storage: new MemoryStorage(),
-    };
-    const store = await openSegmentStore({ ...settings, timeoutMs }, context);
+    const own = { ...settings, timeoutMs, caches: { ...settings.caches, disk: undefined } };
+    const store = await openThreadedStore(own, { clock: foregroundClock, logger: silentLogger });
     await store.check(new AbortController().signal).finally(() => store.close());
     yield ok('Store', 'an object was written, read, listed and deleted');
   } catch (error) {

@@ -22,6 +22,7 @@ export const startNode: StartNode = async (config, logger, options = {}) => {
     configProviders: allowedProviders(configProviders(process.env), systemProperties(process.env), config.originals),
     systemProperties: systemProperties(process.env),
     cores: coreShare(process.env),
+    tiersInThreads: true,
     topicsOnDemand,
     traces: traceSettings(process.env, logger),
     ...(observability !== undefined && { observability }),

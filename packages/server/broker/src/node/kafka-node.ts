@@ -47,6 +47,11 @@ export interface KafkaNodeOptions {
   readonly systemProperties?: ReadonlyMap<string, string>;
   /** How many cores the node may use. With four or more, TLS and compression run in worker threads. Default: 1. */
   readonly cores?: number;
+  /**
+   * If true, the store of tiered storage runs in worker threads, whatever `cores` is. Those threads do not use
+   * `objectStore`, `storage` and `clock`. Default: false.
+   */
+  readonly tiersInThreads?: boolean;
   /** Default: the file system. */
   readonly storage?: Storage;
   /** Replaces the configured store of tiered storage, for tests. */
@@ -131,6 +136,7 @@ export class KafkaNode {
       logins: new LoginContexts(options.systemProperties),
       storage,
       objectStore: options.objectStore,
+      tiersInThreads: options.tiersInThreads,
       dialer,
       tls,
       threads,

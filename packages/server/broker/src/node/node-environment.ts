@@ -17,6 +17,8 @@ export interface NodeEnvironment extends NodeIdentity {
   readonly storage: Storage;
   /** Replaces the configured store of tiered storage, for tests. */
   readonly objectStore?: ObjectStore | undefined;
+  /** If true, the store of tiered storage runs in worker threads. */
+  readonly tiersInThreads?: boolean | undefined;
   /** Opens plain TCP connections, which are used to probe whether other nodes are running. */
   readonly dialer: Dialer;
   /** Provides TLS for listeners and for request connections to other nodes. */

@@ -11,6 +11,7 @@ import { ApiError, ErrorCode, newCreateTopicsRequest } from '@skarab/protocol';
 import { DiskStorage } from '@skarab/storage';
 import {
   openSegmentStore,
+  openThreadedStore,
   parseStoreSettings,
   REMOTE_LOG_METADATA_TOPIC,
   RemoteLogManager,
@@ -32,7 +33,7 @@ export interface BrokerTieringOptions
   extends Pick<BrokerLogs, 'metadata' | 'logs'>,
     Pick<
       NodeEnvironment,
-      'config' | 'clusterId' | 'storage' | 'objectStore' | 'metrics' | 'clock' | 'random' | 'logger'
+      'config' | 'clusterId' | 'storage' | 'objectStore' | 'tiersInThreads' | 'metrics' | 'clock' | 'random' | 'logger'
     > {
   readonly requests: BrokerRequests;
   readonly interNodeChannels: InterNodeChannels;
@@ -85,7 +86,8 @@ export class BrokerTiering {
     // The disk cache needs its own `Storage`. The cache lies outside the log directories, and the node's `Storage` may
     // be restricted to those directories.
     const storage = options.storage.isOnDisk === true ? new DiskStorage() : options.storage;
-    const store = await openSegmentStore(withIndexRetention(ofStore, current), { ...options, storage, logger });
+    const open = options.tiersInThreads === true ? openThreadedStore : openSegmentStore;
+    const store = await open(withIndexRetention(ofStore, current), { ...options, storage, logger });
     return new BrokerTiering({ ...options, logger }, settings, store);
   }
 

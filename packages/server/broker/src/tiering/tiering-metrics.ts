@@ -162,6 +162,14 @@ function addStore(metrics: MetricsRegistry, deps: TieringMetricsDependencies): v
     damage: stats.damagedReads,
   }));
 
+  metrics.collected(
+    'skarab_object_store_thread_busy_seconds_total',
+    'Time in which the thread for remote reads (tier-store) or for uploads (tier-upload) was working. Only running threads are listed.',
+    'counter',
+    ['thread'],
+    () => (deps.store.threads?.() ?? []).map(({ name, busySeconds }) => [{ thread: name }, busySeconds] as const),
+  );
+
   const ofCaches = (name: string, help: string, field: 'hits' | 'misses' | 'size'): void =>
     metrics.collected(
       `skarab_object_store_cache_${name}`,

@@ -33,8 +33,8 @@ test('serves no aborted record from a follower while the segment with its marker
   // The follower has not heard of the new log start offset yet, and has received the records when the deletion begins.
   t.mock.method(tiered.cluster.broker(2).server.replicas.get(TOPIC, 0)!, 'onLeaderOffsets', () => {});
   const { store } = tiered.tiering(2);
-  const [read, gate] = [store.read, Promise.withResolvers<void>()];
-  t.mock.method(store, 'read', (...request: Parameters<typeof read>) => read(...request).then(() => gate.promise));
+  const [scan, gate] = [store.scan, Promise.withResolvers<void>()];
+  t.mock.method(store, 'scan', (...request: Parameters<typeof scan>) => scan(...request).finally(() => gate.promise));
   await tiered.fetch(0, { isolationLevel: 1 }, 2);
 
   const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset: 12n }] }];

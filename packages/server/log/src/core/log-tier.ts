@@ -14,8 +14,6 @@ import type { LogState } from './log-state.ts';
 import { hasGapBetweenSegments } from './missing-records.ts';
 import { snapshotAt } from './producer-rebuild.ts';
 import { collectAborted } from './reading.ts';
-import { inspectSegment, type SegmentContent } from './segment-content.ts';
-import type { Steps } from './steps.ts';
 import type { AbortedTxn } from './transaction-index.ts';
 import { hasVerifiedTimestamps } from './verified-timestamps.ts';
 
@@ -231,12 +229,13 @@ export class LogTier {
   }
 
   /**
-   * Reads all batches of the segment that `nextToCopy` has just returned.
+   * Opens only the log file of the segment that `nextToCopy` has just returned. The caller must release it.
    *
-   * @throws the same errors as `inspectSegment`.
+   * @throws StorageError
    */
-  inspect({ startOffset }: ClosedSegment, onBatch: () => void): Steps<SegmentContent> {
-    return inspectSegment(this.#state.segments.get(startOffset)!, onBatch);
+  openLog({ startOffset }: ClosedSegment): ByteSource {
+    const { log, size } = this.#state.segments.get(startOffset)!;
+    return new FileSlice(log, 0, size, false);
   }
 
   /**

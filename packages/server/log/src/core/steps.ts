@@ -8,8 +8,8 @@
 import type { StorageFile } from '@skarab/storage';
 
 /** A read that the generator needs. The generator is resumed with the number of bytes read. */
-interface ReadStep {
-  readonly file: StorageFile;
+interface ReadStep<File> {
+  readonly file: File;
   readonly target: Uint8Array;
   readonly position: number;
 }
@@ -20,7 +20,7 @@ interface SyncStep {
 }
 
 /** A generator that returns a `Result`. */
-export type Steps<Result> = Generator<ReadStep | SyncStep, Result, number>;
+export type Steps<Result, File = StorageFile> = Generator<ReadStep<File> | SyncStep, Result, number>;
 
 /** Runs to completion synchronously, blocking the event loop during reads. */
 export function runStepsNow<Result>(steps: Steps<Result>): Result {

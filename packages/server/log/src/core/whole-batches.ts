@@ -6,7 +6,6 @@
  */
 
 import { checkMessageCrc, MAGIC_V2, nextBatchSize, RecordBatch } from '@skarab/records';
-import type { StorageFile } from '@skarab/storage';
 import type { Steps } from './steps.ts';
 import { isIntact, unlessCorrupt } from './unless-corrupt.ts';
 
@@ -31,7 +30,12 @@ type BatchVisitor = (
  * Stops without an error at bytes that are not a complete batch, and at a message of an older format with a wrong CRC.
  * The batches are views of a buffer that is reused.
  */
-export function* eachWholeBatch(file: StorageFile, start: number, end: number, visit: BatchVisitor): Steps<number> {
+export function* eachWholeBatch<File>(
+  file: File,
+  start: number,
+  end: number,
+  visit: BatchVisitor,
+): Steps<number, File> {
   let buffer = new Uint8Array(Math.min(PIECE_SIZE, end - start));
   let position = start;
   while (position < end) {

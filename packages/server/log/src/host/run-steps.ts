@@ -1,8 +1,9 @@
 /** Runs a `Steps` generator without blocking the event loop: each read that it yields is performed asynchronously. */
+import type { StorageFile } from '@skarab/storage';
 import type { Steps } from '../core/steps.ts';
 
 /** Runs the generator to completion. Rejects with the errors that it throws. */
-export async function runSteps<Result>(steps: Steps<Result>): Promise<Result> {
+export async function runSteps<Result>(steps: Steps<Result, Pick<StorageFile, 'readAsync'>>): Promise<Result> {
   let step = steps.next(0);
   while (!step.done) {
     const { value } = step;

@@ -29,7 +29,7 @@ export interface WantedBatches {
   readonly segmentEnd: number;
 }
 
-interface BatchWindow {
+export interface BatchWindow {
   /** The wanted batches that lie entirely within the window. */
   readonly records: Uint8Array;
   readonly hasTransactions: boolean;

@@ -16,7 +16,7 @@ import {
 } from '@skarab/log';
 import { EMPTY_BYTES } from '@skarab/protocol';
 import { findRecord, iterateBatches } from '@skarab/records';
-import { type Cursor, scanWindow } from '../core/batch-window.ts';
+import type { Cursor } from '../core/batch-window.ts';
 import type { Piece, RemoteLog } from '../core/remote-log.ts';
 import type { RemoteSegment } from '../core/remote-segment.ts';
 import { DamagedSegmentError, type SegmentStore } from '../objects/segment-store.ts';
@@ -39,6 +39,8 @@ export interface RemoteRecords {
   readonly localOffset?: number;
   /** The place in remote storage from which the records can be read again. Absent if `records` is empty. */
   readonly origin?: { readonly segment: RemoteSegment; readonly position: number };
+  /** The offset after the last batch. Absent if `records` is empty. */
+  readonly nextOffset?: number;
 }
 
 interface Batches {
@@ -47,6 +49,11 @@ interface Batches {
   readonly position: number;
   readonly nextOffset: number;
   readonly hasTransactions: boolean;
+}
+
+/** A buffer for several reads. Each read transfers its memory, and so replaces `bytes`. */
+interface Memory {
+  bytes: Uint8Array;
 }
 
 const SEARCH_BYTES = 256 * 1024;
@@ -66,12 +73,13 @@ export class RemoteReader {
   }
 
   /**
-   * Reads at least one batch from `startOffset` on. The batches are read into `memory`, unless the first batch is too
-   * large for it.
+   * Reads at least one batch from `startOffset` on. The batches are read into the memory of `bytes`, unless the first
+   * batch is too large for it. `bytes` must cover its whole buffer, which is detached.
    *
    * @throws KafkaError if the remote read fails.
    */
-  async read(tiers: BothTiers, startOffset: number, memory: Uint8Array, isCommitted: boolean): Promise<RemoteRecords> {
+  async read(tiers: BothTiers, startOffset: number, bytes: Uint8Array, isCommitted: boolean): Promise<RemoteRecords> {
+    const memory = { bytes };
     const { log, remote } = tiers;
     // `read_committed` stops at the last stable offset for remote records too. A lagging follower may still lack the
     // abort markers for records that the leader copied long ago.
@@ -87,7 +95,7 @@ export class RemoteReader {
       else {
         const abortedTransactions = isCommitted ? await this.#aborted(tiers, startOffset, found) : null;
         const origin = { segment: piece.segment, position: found.position };
-        return { records: found.records, abortedTransactions, origin };
+        return { records: found.records, abortedTransactions, origin, nextOffset: found.nextOffset };
       }
     }
 
@@ -180,11 +188,9 @@ export class RemoteReader {
   async #batchesAt(segment: RemoteSegment, offset: number): Promise<Batches | undefined> {
     const { nextOffset } = segment;
     if (offset >= nextOffset) return undefined;
-    return this.#batches(
-      { segment, startOffset: offset, nextOffset },
-      nextOffset,
-      Buffer.allocUnsafeSlow(LOOKUP_BYTES),
-    );
+    return this.#batches({ segment, startOffset: offset, nextOffset }, nextOffset, {
+      bytes: Buffer.allocUnsafeSlow(LOOKUP_BYTES),
+    });
   }
 
   /** Returns the largest timestamp in a piece by reading all of it. */
@@ -194,7 +200,7 @@ export class RemoteReader {
     { maxRecordBytes }: LogConfig,
     signal: AbortSignal,
   ): Promise<number> {
-    const memory = Buffer.allocUnsafeSlow(SEARCH_BYTES);
+    const memory = { bytes: Buffer.allocUnsafeSlow(SEARCH_BYTES) };
     const pause = () => (slice.isOver ? slice.renew() : undefined);
     let largest = -1;
 
@@ -225,7 +231,7 @@ export class RemoteReader {
   ): Promise<TimestampAndOffset | null> {
     const { segment, nextOffset } = piece;
     const indexed = offsetIn(await this.#store.index(segment, 'timestamp'), segment.startOffset, timestamp);
-    const memory = Buffer.allocUnsafeSlow(SEARCH_BYTES);
+    const memory = { bytes: Buffer.allocUnsafeSlow(SEARCH_BYTES) };
     const pause = () => (slice.isOver ? slice.renew() : undefined);
     const matches = (record: { readonly timestamp: number; readonly offset: number }): boolean =>
       record.timestamp >= timestamp && record.offset >= piece.startOffset;
@@ -253,18 +259,20 @@ export class RemoteReader {
   async #batches(
     { segment, startOffset, nextOffset }: Piece,
     boundOffset: number,
-    memory: Uint8Array,
+    memory: Memory,
     following?: Iterable<RemoteSegment>,
   ): Promise<Batches | undefined> {
     const wanted = { startOffset, boundOffset: Math.min(boundOffset, nextOffset), segmentEnd: segment.nextOffset };
 
     try {
       let cursor = await this.#cursorAt(segment, startOffset);
-      for (let size = memory.length; cursor.position !== segment.size; ) {
+      for (let size = memory.bytes.length; cursor.position !== segment.size; ) {
         const left = segment.size - cursor.position;
-        const bytes = (size > memory.length ? Buffer.allocUnsafeSlow(Math.min(size, left)) : memory).subarray(0, left);
-        await this.#store.read(segment, cursor.position, bytes, following);
-        const { records, hasTransactions, next, nextSize, isAtBound } = scanWindow(bytes, cursor, wanted);
+        const fits = size <= memory.bytes.length;
+        const target = (fits ? memory.bytes : Buffer.allocUnsafeSlow(Math.min(size, left))).subarray(0, left);
+        const window = await this.#store.scan(segment, cursor, wanted, target, following);
+        const { records, hasTransactions, next, nextSize, isAtBound } = window;
+        if (fits) memory.bytes = new Uint8Array(records.buffer);
         if (records.length > 0) {
           this.#remember(segment, next);
           return { records, position: next.position - records.length, hasTransactions, nextOffset: next.offset };
@@ -273,7 +281,7 @@ export class RemoteReader {
         if (isAtBound) break;
         if (next.position === cursor.position && (nextSize < 0 || nextSize > left))
           throw new CorruptDataError(`The batch at position ${cursor.position} ends after the segment`);
-        size = Math.max(memory.length, nextSize);
+        size = nextSize;
         cursor = next;
       }
 

@@ -15,7 +15,7 @@
  * Source: RemoteLogManager (copyLogSegment, deleteRemoteLogSegment).
  */
 import { ConcurrencyLimit, readBytes, StateError, sleep } from '@skarab/base';
-import { type PartitionLog, runSteps } from '@skarab/log';
+import type { PartitionLog } from '@skarab/log';
 import { type RemoteSegment, SegmentState, type TopicIdPartition } from '../core/remote-segment.ts';
 import type { TieredReplica, TieringEnvironment } from '../ports.ts';
 import type { MetadataTopic } from './metadata-topic.ts';
@@ -88,7 +88,7 @@ export class SegmentTransfers {
     await this.copies.run(() => this.#requireOwnStore(segment, signal));
     await this.copies.run(async () => {
       requireUnchanged();
-      await this.#requireIntact(segment, replica, requireUnchanged);
+      await this.#requireIntact(segment, replica, signal, requireUnchanged);
     });
     requireUnchanged();
     await this.#metadata.append([segment], signal);
@@ -234,11 +234,22 @@ export class SegmentTransfers {
    *
    * @throws StateError if the segment is damaged.
    */
-  async #requireIntact(segment: RemoteSegment, replica: TieredReplica, requireUnchanged: () => void): Promise<void> {
-    const { cluster, logger } = this.#environment;
+  async #requireIntact(
+    segment: RemoteSegment,
+    replica: TieredReplica,
+    signal: AbortSignal,
+    requireUnchanged: () => void,
+  ): Promise<void> {
+    const { cluster, store, logger } = this.#environment;
     const { topic, partition, startOffset } = segment;
     requireLocal(segment, replica.log);
-    const { intactSize, nextOffset, isDense } = await runSteps(replica.log.tier.inspect(segment, requireUnchanged));
+    const log = replica.log.tier.openLog(segment);
+    const { intactSize, nextOffset, isDense } = await store
+      .inspect(log, startOffset, signal)
+      .finally(() => log.release());
+    // A segment that was truncated meanwhile is not damaged.
+    requireUnchanged();
+
     const advice = 'Make another replica the leader, or skip its records with kafka-delete-records.sh';
     if (intactSize < segment.size)
       throw new StateError(`The segment at offset ${startOffset} is damaged at position ${intactSize}. ${advice}`);

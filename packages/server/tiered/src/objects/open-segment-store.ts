@@ -1,15 +1,24 @@
 /** Segments in an object store, with the layout of Aiven's plugin for tiered storage. */
-import { type Clock, type Logger, type Random, randomUuid } from '@skarab/base';
+import { Buffer } from 'node:buffer';
+import { type Clock, type Logger, nextTurn, type Random, randomUuid } from '@skarab/base';
 import { withFullName } from '@skarab/config/settings';
+import { inspectSegment } from '@skarab/log';
 import { checkStore, type ObjectStore } from '@skarab/object-store';
 import type { Storage } from '@skarab/storage';
+import { scanWindow } from '../core/batch-window.ts';
 import { Bucket } from './bucket.ts';
 import { KeyRing } from './format/encryption.ts';
 import { buildObjectKeys, directoryOf, MANIFEST_SUFFIX, segmentOfKey } from './format/object-keys.ts';
 import { openObjectStore } from './open-object-store.ts';
 import { SegmentMetadataCache } from './segment-metadata-cache.ts';
 import { SegmentReader } from './segment-reader.ts';
-import type { CacheStats, SegmentObject, SegmentStore, StoredSegment, StoreStats } from './segment-store.ts';
+import {
+  newStats,
+  type SegmentObject,
+  type SegmentStore,
+  type StoredSegment,
+  type StoreStats,
+} from './segment-store.ts';
 import { SegmentWriter } from './segment-writer.ts';
 import type { StoreSettings } from './settings/read-properties.ts';
 
@@ -25,6 +34,10 @@ export interface SegmentStoreContext {
   readonly storage: Storage;
   /** Replaces the configured store. */
   readonly objectStore?: ObjectStore | undefined;
+  /** Default: the keys are read from the configured files. */
+  readonly keyRing?: KeyRing;
+  /** The counters to update. Default: new ones. */
+  readonly stats?: StoreStats;
 }
 
 /**
@@ -44,8 +57,8 @@ async function open(settings: StoreSettings, context: SegmentStoreContext): Prom
   const { prefix } = settings;
   for (const note of settings.notes) logger.warn({}, note);
 
-  const stats = newStats();
-  const keyRing = await KeyRing.read(settings.keyPairs);
+  const stats = context.stats ?? newStats();
+  const keyRing = context.keyRing ?? (await KeyRing.read(settings.keyPairs));
   const objects = context.objectStore ?? (await openObjectStore(settings, clock, logger));
   const bucket = new Bucket(objects, stats);
   const metadataCache = new SegmentMetadataCache(settings, bucket, keyRing, clock, stats);
@@ -67,9 +80,18 @@ async function open(settings: StoreSettings, context: SegmentStoreContext): Prom
     keysOf,
     forget,
     limitIndexCache: (size) => metadataCache.resizeIndexCache(Math.min(size, settings.caches.indexCacheSize)),
+    inspect: (log, startOffset, signal) =>
+      inspectSegment(log, startOffset, () => nextTurn(clock).then(() => signal.throwIfAborted())),
     copy: (segment, files, options) => masked(writer.copy(segment, files, options)),
     index: (segment, kind) => masked(metadataCache.index(segment, kind)),
     read: (segment, position, target, following) => masked(reader.read(segment, position, target, following)),
+    async scan(segment, cursor, wanted, target, following) {
+      // Take the buffer over as a store in a thread does, so that every test notices a caller that still uses it.
+      const { buffer, byteOffset, length } = target;
+      const bytes = Buffer.from((buffer as ArrayBuffer).transfer(), byteOffset, length);
+      await masked(reader.read(segment, cursor.position, bytes, following));
+      return scanWindow(bytes, cursor, wanted);
+    },
     check: (signal, name = randomUuid(random.bytes)) => masked(checkStore(objects, prefix + PROBE + name, signal)),
     summaryOf: (segment) => masked(metadataCache.summaryOf(segment)),
     sizesOf: (segment) => masked(metadataCache.sizesOf(segment)),
@@ -106,18 +128,4 @@ function withoutPrefix<Result>(call: Promise<Result>, prefix: string): Promise<R
     error.stack = mask(error.stack ?? '');
     throw error;
   });
-}
-
-function newStats(): StoreStats {
-  const cache = (): CacheStats => ({ hits: 0, misses: 0, size: 0 });
-  return {
-    readRequests: 0,
-    uploads: 0,
-    deletions: 0,
-    failedRequests: 0,
-    damagedReads: 0,
-    downloadedBytes: 0,
-    uploadedBytes: 0,
-    caches: { memory: cache(), disk: cache(), indexes: cache(), manifests: cache() },
-  };
 }

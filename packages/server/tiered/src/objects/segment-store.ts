@@ -3,8 +3,10 @@
  * org.apache.kafka.server.log.remote.storage.RemoteStorageManager.
  */
 import { type ByteSource, KafkaError, type Uuid } from '@skarab/base';
-import type { ClosedSegment } from '@skarab/log';
+import type { ClosedSegment, SegmentContent } from '@skarab/log';
 import type { ListedObject } from '@skarab/object-store';
+import type { ThreadLoad } from '@skarab/threads';
+import type { BatchWindow, Cursor, WantedBatches } from '../core/batch-window.ts';
 
 /** The fields that identify the objects of one copy of a segment. */
 export interface StoredSegment {
@@ -75,6 +77,20 @@ export interface StoreStats {
   readonly caches: Readonly<Record<'memory' | 'disk' | 'indexes' | 'manifests', CacheStats>>;
 }
 
+export function newStats(): StoreStats {
+  const cache = (): CacheStats => ({ hits: 0, misses: 0, size: 0 });
+  return {
+    readRequests: 0,
+    uploads: 0,
+    deletions: 0,
+    failedRequests: 0,
+    damagedReads: 0,
+    downloadedBytes: 0,
+    uploadedBytes: 0,
+    caches: { memory: cache(), disk: cache(), indexes: cache(), manifests: cache() },
+  };
+}
+
 /**
  * Stores and reads whole segments. Every request to the store has a deadline, so no call hangs forever.
  *
@@ -83,10 +99,18 @@ export interface StoreStats {
  */
 export interface SegmentStore {
   readonly stats: Readonly<StoreStats>;
+  /** Returns the load of the store's threads, if it has any. */
+  threads?(): readonly ThreadLoad[];
   /** The setting `request.timeout.ms`. */
   readonly timeoutMs: number;
   /** The setting `unverified.start.timeout.ms`; Infinity if it is not set. */
   readonly unverifiedStartTimeoutMs: number;
+  /**
+   * Validates all batches of a local log file before its copy. The caller releases `log` after the call has ended.
+   *
+   * @throws StorageError if the file cannot be read.
+   */
+  inspect(log: ByteSource, startOffset: number, signal: AbortSignal): Promise<SegmentContent>;
   /**
    * Stores the objects of a segment, and returns its custom metadata. After a failure, the caller must `delete` the
    * segment.
@@ -108,6 +132,20 @@ export interface SegmentStore {
     target: Uint8Array,
     following?: Iterable<StoredSegment>,
   ): Promise<void>;
+  /**
+   * Like `read` from the position of `cursor`, but also validates the batches and selects the wanted ones.
+   *
+   * The call detaches the whole buffer of `target`, even if it fails. The returned records are a view of that memory.
+   *
+   * @throws CorruptDataError if a batch is invalid.
+   */
+  scan(
+    segment: StoredSegment,
+    cursor: Cursor,
+    wanted: WantedBatches,
+    target: Uint8Array,
+    following?: Iterable<StoredSegment>,
+  ): Promise<BatchWindow>;
   /** Removes a segment from all caches, because the caller has found damage in its bytes. */
   forget(segment: StoredSegment): void;
   /**

@@ -1,3 +1,3 @@
 export { CallableThread, serveCalls } from './callable-thread.ts';
-export type { ErrorCodec } from './error-codec.ts';
+export { defaultErrorCodec, type ErrorCodec } from './error-codec.ts';
 export { type ThreadCalls, transferring } from './thread-calls.ts';

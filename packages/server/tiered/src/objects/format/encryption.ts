@@ -27,10 +27,10 @@ export interface WrappedKey {
   readonly aad: string;
 }
 
-type KeyPairs = ReadonlyMap<string, { readonly publicKey: KeyObject; readonly privateKey: KeyObject }>;
+export type KeyPairs = ReadonlyMap<string, { readonly publicKey: KeyObject; readonly privateKey: KeyObject }>;
 
 export class KeyRing {
-  readonly #pairs: KeyPairs;
+  readonly pairs: KeyPairs;
 
   /**
    * Reads the RSA key pairs.
@@ -54,8 +54,8 @@ export class KeyRing {
     return new KeyRing(new Map(pairs));
   }
 
-  private constructor(pairs: KeyPairs) {
-    this.#pairs = pairs;
+  constructor(pairs: KeyPairs) {
+    this.pairs = pairs;
   }
 
   /**
@@ -64,7 +64,7 @@ export class KeyRing {
    */
   newKey(pairId: string): DataKey & { readonly wrapped: WrappedKey } {
     const [key, aad] = [crypto().randomBytes(32), crypto().randomBytes(32)];
-    const encrypted = crypto().publicEncrypt({ key: this.#pairs.get(pairId)!.publicKey, ...OAEP }, key);
+    const encrypted = crypto().publicEncrypt({ key: this.pairs.get(pairId)!.publicKey, ...OAEP }, key);
     return { key, aad, wrapped: { dataKey: `${pairId}:${encrypted.toString('base64')}`, aad: aad.toString('base64') } };
   }
 
@@ -76,7 +76,7 @@ export class KeyRing {
    */
   unwrap({ dataKey, aad }: WrappedKey): DataKey {
     const [id = '', encrypted = ''] = dataKey.split(':');
-    const pair = this.#pairs.get(id);
+    const pair = this.pairs.get(id);
     if (pair === undefined)
       throw new ObjectStoreError(
         'REFUSED',
