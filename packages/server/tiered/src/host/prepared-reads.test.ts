@@ -14,9 +14,8 @@ const MAX_BYTES = 4 << 20;
 /** So many reads of the largest size fill the budget. */
 const FULL = 8;
 
-async function withFullBudget() {
-  const clock = new ManualClock(0);
-  const reads = new PreparedReads({
+function newReads(clock: ManualClock): PreparedReads {
+  return new PreparedReads({
     config: () => ({ get: () => 100 }),
     quotas: { fetch: { record: () => {}, isExceeded: () => false } },
     store: { read: async (_: unknown, position: number, target: Uint8Array) => void target.fill(position) },
@@ -25,6 +24,11 @@ async function withFullBudget() {
     signal: new AbortController().signal,
     clock,
   } as unknown as TieringEnvironment);
+}
+
+async function withFullBudget() {
+  const clock = new ManualClock(0);
+  const reads = newReads(clock);
   const replica = { topic: 't', log: { tier: { version: 0 } } } as TieredReplica;
   const loaded: Uint8Array[] = [];
 
@@ -75,4 +79,36 @@ test('starts a queued read as soon as records are sent, and frees all memory onc
   assert.equal(loaded.length, FULL + 1);
   for (const ms of [0, 5000, 5000, 5000]) await pass(ms);
   assert.deepEqual(new Set(loaded.map(({ length }) => length)), new Set([0]));
+});
+
+test('reads ahead for a fetch that takes a whole large read, while half of the memory is free', async () => {
+  const reads = newReads(new ManualClock(0));
+  const replica = { topic: 't', log: { localStartOffset: 100, tier: { version: 0 } } } as TieredReplica;
+  const offsets: number[] = [];
+  const load = async (memory: Uint8Array, startOffset: number) => {
+    const records = Buffer.from(memory.buffer).fill(0, 0, 100);
+    records.writeInt32BE(88, 8);
+    offsets.push(startOffset);
+    return { records, abortedTransactions: null, nextOffset: startOffset + 1 };
+  };
+
+  /** Fetches until it gets records, and returns the offsets that were read meanwhile. */
+  const fetch = async (startOffset: number, maxBytes = MAX_BYTES, isSlow = false): Promise<number[]> => {
+    for (;;) {
+      const read = reads.take(replica, { startOffset, maxBytes, minOneMessage: true, isCommitted: false }, load);
+      await settled();
+      if (typeof read !== 'object' || !('records' in read)) continue;
+      if (!isSlow) (read.records as ByteSource).release();
+      return offsets.splice(0);
+    }
+  };
+
+  assert.deepEqual(await fetch(0), [0, 1]);
+  for (let offset = 1; offset < 2 * FULL; offset++) assert.deepEqual(await fetch(offset), [offset + 1]);
+  assert.deepEqual(await fetch(2 * FULL, MAX_BYTES / 2), [], 'a part of a read');
+  assert.deepEqual(await fetch(50, 100_000), [50], 'a small read');
+  assert.deepEqual(await fetch(99), [99], 'the last remote records');
+  assert.deepEqual(await fetch(60, MAX_BYTES, true), [60, 61]);
+  assert.deepEqual(await fetch(70, MAX_BYTES, true), [70, 71]);
+  assert.deepEqual(await fetch(80, MAX_BYTES, true), [80], 'too little memory');
 });

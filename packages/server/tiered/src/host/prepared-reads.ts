@@ -3,6 +3,7 @@
  *
  * A fetch never blocks on a read. It takes the records if they are ready. Otherwise it starts the read and is parked
  * like any other fetch. So a read outlives the fetch that started it, and is shared by all fetches for the same offset.
+ * When a fetch takes a large read, the next read starts at once, so that it overlaps with the sending of the response.
  *
  * All reads share one memory budget. If a new read needs room, records are evicted in this order:
  * 1. Records that have been sent.
@@ -35,9 +36,11 @@ export interface PendingRead {
 }
 
 /** A finished read. The caller must release its records. */
-export interface ReadyRead extends Omit<RemoteRecords, 'records' | 'origin'> {
+export interface ReadyRead extends Omit<RemoteRecords, 'records' | 'origin' | 'nextOffset'> {
   readonly records: RecordsPayload;
 }
+
+type Load = (memory: Uint8Array, startOffset: number) => Promise<RemoteRecords>;
 
 interface Entry extends PendingRead {
   readonly key: string;
@@ -55,6 +58,8 @@ interface Entry extends PendingRead {
 const BUDGET_BYTES = 32 << 20;
 const MIN_READ_BYTES = 64 << 10;
 const MAX_READ_BYTES = 4 << 20;
+/** A fetch that takes at least this much is probably followed by a fetch for the next records. */
+const SEQUENTIAL_BYTES = 256 << 10;
 /**
  * How long ready records are protected from eviction. `UNTAKEN_MS` applies while no fetch has taken them, and
  * `SENDING_MS` applies while they are being sent to a client.
@@ -102,24 +107,9 @@ export class PreparedReads {
    * Returns the records if they are ready, a retriable error if their read has failed, and otherwise the pending read.
    * `load` is called to start a new read.
    */
-  take(replica: TieredReplica, request: RemoteReadRequest, load: Entry['load']): ReadyRead | PendingRead | ErrorCode {
-    const { topic, topicId, index, leaderEpoch, log } = replica;
-    const key = `${topicId} ${index} ${leaderEpoch} ${log.tier.version} ${request.startOffset} ${request.isCommitted}`;
-    const entry = this.#entries.get(key);
-
-    if (entry === undefined) {
-      const size = Math.min(Math.max(request.maxBytes, MIN_READ_BYTES), MAX_READ_BYTES);
-      return this.#enqueue({
-        key,
-        topic,
-        load,
-        size,
-        result: undefined,
-        senders: 0,
-        expiresMs: 0,
-        watchers: new Set(),
-      });
-    }
+  take(replica: TieredReplica, request: RemoteReadRequest, load: Load): ReadyRead | PendingRead | ErrorCode {
+    const entry = this.#entries.get(keyOf(replica, request));
+    if (entry === undefined) return this.#enqueue(newEntry(replica, request, load));
 
     const { result } = entry;
     if (result === undefined) return entry;
@@ -133,7 +123,9 @@ export class PreparedReads {
     const maxBytes = request.minOneMessage ? Math.max(request.maxBytes, firstSize) : request.maxBytes;
     const size = maxBytes < firstSize ? 0 : Math.min(maxBytes, result.records.length);
     const records = size === 0 ? EMPTY_BYTES : this.#sourceOf(entry, result, size);
-    const { origin: _, ...rest } = result;
+    const { origin: _, nextOffset, ...rest } = result;
+    if (size >= SEQUENTIAL_BYTES && size === result.records.length && nextOffset! < replica.log.localStartOffset)
+      this.#readAhead(newEntry(replica, { ...request, startOffset: nextOffset! }, load));
     return { ...rest, records };
   }
 
@@ -153,6 +145,16 @@ export class PreparedReads {
     this.#queue.push(entry);
     this.#startQueued();
     return entry;
+  }
+
+  /** Queues a read that no fetch has asked for yet, unless it would delay other reads or crowd their memory. */
+  #readAhead(entry: Entry): void {
+    if (this.#entries.has(entry.key) || this.#queue.length > 0 || this.idleRatio < 0.5) return;
+    let neededBytes = this.#usedBytes;
+    const nowMs = this.#environment.clock.monotonicMs();
+    for (const { senders, expiresMs, size } of this.#ended)
+      if (senders === 0 && expiresMs <= nowMs) neededBytes -= size;
+    if (neededBytes <= BUDGET_BYTES / 2) this.#enqueue(entry);
   }
 
   #startQueued(): void {
@@ -280,4 +282,20 @@ export class PreparedReads {
       },
     };
   }
+}
+
+const keyOf = ({ topicId, index, leaderEpoch, log }: TieredReplica, request: RemoteReadRequest): string =>
+  `${topicId} ${index} ${leaderEpoch} ${log.tier.version} ${request.startOffset} ${request.isCommitted}`;
+
+function newEntry(replica: TieredReplica, request: RemoteReadRequest, load: Load): Entry {
+  return {
+    key: keyOf(replica, request),
+    topic: replica.topic,
+    load: (memory) => load(memory, request.startOffset),
+    size: Math.min(Math.max(request.maxBytes, MIN_READ_BYTES), MAX_READ_BYTES),
+    result: undefined,
+    senders: 0,
+    expiresMs: 0,
+    watchers: new Set(),
+  };
 }

@@ -102,8 +102,8 @@ export class RemoteLogManager {
    * Returns the remote records of a replica if they are ready, and otherwise starts reading them. See `PreparedReads`.
    */
   read(replica: TieredReplica, request: RemoteReadRequest): ReadyRead | PendingRead | ErrorCode {
-    return this.reads.take(replica, request, async (memory) =>
-      this.#reader.read(this.#tiersOf(replica), request.startOffset, memory, request.isCommitted),
+    return this.reads.take(replica, request, async (memory, startOffset) =>
+      this.#reader.read(this.#tiersOf(replica), startOffset, memory, request.isCommitted),
     );
   }
 
