@@ -152,7 +152,9 @@ export class ProduceAppends {
     const topicError = checkTopicAccess(this.#context, name);
     const response = this.#entryOf(name, usesIds ? topic.topicId : ZERO_UUID);
     for (const { index, records } of topic.partitionData) {
-      const result = newPartitionProduceResponse({ index, baseOffset: -1n });
+      const result = newPartitionProduceResponse();
+      result.index = index;
+      result.baseOffset = -1n;
       response.partitionResponses.push(result);
       if (topicError !== ErrorCode.NONE) fail(result, topicError);
       else this.#appendOrDelay(response, result, records && toBytes(records));
@@ -231,9 +233,7 @@ export class ProduceAppends {
       return undefined;
     }
 
-    const guard = verdict?.guard ?? null;
-    const transaction = guard === null ? {} : { verificationGuard: guard };
-    const appended = partition.tryAppend(records!, acks, inspection, transaction);
+    const appended = partition.tryAppend(records!, acks, inspection, verdict?.guard ?? undefined);
     if (appended === null) return partition;
 
     result.logStartOffset = BigInt(WITHOUT_LOG_START.has(appended.errorCode) ? -1 : appended.logStartOffset);

@@ -82,18 +82,12 @@ export function readLog(replica: Replica, request: PartitionReadRequest): Partit
 
 function planRead(replica: Replica, request: PartitionReadRequest): PartitionReadResult {
   const { log } = replica;
-  const bounds = {
-    highWatermark: log.highWatermark,
-    lastStableOffset: log.lastStableOffset,
-    logStartOffset: log.logStartOffset,
-  };
   if (request.lastFetchedEpoch >= 0 && !log.tier.knowsEpoch(request.lastFetchedEpoch))
     return failedRead(ErrorCode.KAFKA_STORAGE_ERROR);
 
   const diverging = divergence(log, request.lastFetchedEpoch, request.fetchOffset);
   if (diverging === 'out of range') return failedRead(ErrorCode.OFFSET_OUT_OF_RANGE);
-  if (diverging !== undefined)
-    return { errorCode: ErrorCode.NONE, ...bounds, diverging, read: undefined, preferredReadReplica: NO_REPLICA };
+  if (diverging !== undefined) return { ...successfulRead(log, undefined), diverging };
 
   const read = log.read({
     startOffset: request.fetchOffset,
@@ -105,13 +99,7 @@ function planRead(replica: Replica, request: PartitionReadRequest): PartitionRea
   const isRemote = read.errorCode === ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE && request.follower === undefined;
   if (read.errorCode !== ErrorCode.NONE && !isRemote) return failedRead(read.errorCode);
 
-  const result = {
-    errorCode: ErrorCode.NONE,
-    ...bounds,
-    diverging: undefined,
-    read: read.firstEntryIncomplete ? emptied(read) : read,
-    preferredReadReplica: NO_REPLICA,
-  };
+  const result = successfulRead(log, read.firstEntryIncomplete ? emptied(read) : read);
   return isRemote && request.mayReadRemote !== false ? withRemoteRecords(result, replica, request) : result;
 }
 
@@ -146,14 +134,21 @@ export function failedRead(errorCode: ErrorCode): PartitionReadResult {
 
 /** The result for a consumer that should read from another replica (KIP-392). */
 export function readElsewhere(log: PartitionLog, brokerId: number): PartitionReadResult {
+  return { ...successfulRead(log, undefined), preferredReadReplica: brokerId };
+}
+
+function successfulRead<Read extends ReadResult | undefined>(
+  log: PartitionLog,
+  read: Read,
+): PartitionReadResult & { readonly read: Read } {
   return {
     errorCode: ErrorCode.NONE,
     highWatermark: log.highWatermark,
     lastStableOffset: log.lastStableOffset,
     logStartOffset: log.logStartOffset,
     diverging: undefined,
-    read: undefined,
-    preferredReadReplica: brokerId,
+    read,
+    preferredReadReplica: NO_REPLICA,
   };
 }
 

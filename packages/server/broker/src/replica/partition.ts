@@ -203,7 +203,7 @@ export class Partition {
     source: AppendSource,
     transaction: TransactionalAppend = {},
   ): PartitionAppendResult {
-    const result = this.#append(bytes, acks, { origin: source, ...transaction });
+    const result = this.#append(bytes, acks, { leaderEpoch: this.leaderEpoch, origin: source, ...transaction });
     assert(result !== null, 'batches without an inspection option are never deferred');
     return result;
   }
@@ -216,18 +216,23 @@ export class Partition {
     bytes: Uint8Array,
     acks: number,
     inspection: Inspection | null,
-    transaction: TransactionalAppend = {},
+    verificationGuard?: VerificationGuard,
   ): PartitionAppendResult | null {
-    return this.#append(bytes, acks, { origin: 'client', inspection, ...transaction });
+    return this.#append(bytes, acks, {
+      leaderEpoch: this.leaderEpoch,
+      origin: 'client',
+      inspection,
+      verificationGuard,
+    });
   }
 
   /** Code path: produce, step 5 — checks leadership and the size of the ISR. */
-  #append(bytes: Uint8Array, acks: number, options: Omit<AppendOptions, 'leaderEpoch'>): PartitionAppendResult | null {
+  #append(bytes: Uint8Array, acks: number, options: AppendOptions): PartitionAppendResult | null {
     const rejection =
       this.#isOffline || this.isAwaitingHistory
         ? rejectedAppend(ErrorCode.KAFKA_STORAGE_ERROR, null)
         : checkAppend(this.#leadership, acks, this.minInsyncReplicas, this.#name);
-    const result = rejection ?? appendAsLeader(this.log, bytes, { leaderEpoch: this.leaderEpoch, ...options });
+    const result = rejection ?? appendAsLeader(this.log, bytes, options);
     if (result === null) return null;
     if ('errorMessage' in result) this.traffic.onRejectedProduce(result.errorCode);
     else this.traffic.onProduced(result.nextOffset - result.baseOffset, bytes.byteLength);

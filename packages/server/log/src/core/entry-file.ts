@@ -170,7 +170,7 @@ export class EntryFile {
    * shared block. Reads the shared block from the file if necessary.
    */
   #positionOf(slot: number): number {
-    assert(slot >= 0 && slot < this.count, `slot ${slot} out of range, count ${this.#count}`);
+    assert(slot >= 0 && slot < this.count, 'the slot of an index entry is in range');
     if (slot >= this.#tailStart) return (slot - this.#tailStart) * this.entrySize;
     if (block.owner !== this || slot < block.firstSlot || slot >= block.endSlot) this.#readBlock(slot);
     return (slot - block.firstSlot) * this.entrySize;

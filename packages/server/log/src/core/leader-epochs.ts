@@ -128,7 +128,7 @@ export class LeaderEpochs {
   }
 
   #assign(entry: EpochEntry): boolean {
-    assert(entry.epoch >= 0 && entry.startOffset >= 0, `epoch ${entry.epoch} at ${entry.startOffset}`);
+    assert(entry.epoch >= 0 && entry.startOffset >= 0, 'a leader epoch and its start offset are not negative');
     const latest = this.#entries.at(-1);
     if (latest !== undefined && latest.epoch === entry.epoch && latest.startOffset <= entry.startOffset) return false;
     const kept = this.#entries.findLastIndex(

@@ -83,6 +83,8 @@ export class LogState {
   readonly removedSegments = new Set<LogSegment>();
   /** The partition directory; changes when it is renamed. */
   directory: string;
+  /** The log directory that contains `directory`. */
+  logDir: string;
   config: LogConfig;
   topicId: Uuid | null;
   logStartOffset = 0;
@@ -141,6 +143,7 @@ export class LogState {
     this.topicPartition = options.topicPartition;
     this.name = `${options.topicPartition.topic}-${options.topicPartition.partition}`;
     this.directory = options.directory;
+    this.logDir = parentOf(options.directory);
     this.config = options.config;
     this.topicId = options.topicId;
     this.epochs = options.epochs;
@@ -152,11 +155,6 @@ export class LogState {
     this.environment = environment;
     this.tail = new LogTail(environment.tailCache, () => (this.unfinishedWrites === 0 ? this.writtenEndOffset : 0));
     this.lastFlushMs = environment.clock.nowMs();
-  }
-
-  /** The log directory that contains this log. */
-  get logDir(): string {
-    return parentOf(this.directory);
   }
 
   /** The first offset in the local segments. It differs from the log start offset only in a tiered log. */

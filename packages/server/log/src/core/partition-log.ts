@@ -5,10 +5,10 @@
  * and reports any storage failure. All methods are synchronous. Source:
  * org.apache.kafka.storage.internals.log.UnifiedLog.
  */
-import { assert, StorageError, type Uuid } from '@skarab/base';
+import { AssertionError, StorageError, type Uuid } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
 import { ErrorCode } from '@skarab/protocol';
-import { baseName } from '@skarab/storage';
+import { baseName, parentOf } from '@skarab/storage';
 import { encodePartitionMetadata } from './checkpoint-text.ts';
 import { prepareTruncation } from './committed-truncation.ts';
 import { PARTITION_METADATA, type TopicPartition } from './file-names.ts';
@@ -252,10 +252,10 @@ export class PartitionLog {
 
   /** Advances the high watermark; returns whether it changed. */
   maybeIncrementHighWatermark(offset: number): boolean {
-    assert(
-      offset <= this.logEndOffset,
-      `high watermark ${offset} is beyond the log end offset ${this.logEndOffset} of ${this.name}`,
-    );
+    if (offset > this.logEndOffset)
+      throw new AssertionError(
+        `high watermark ${offset} is beyond the log end offset ${this.logEndOffset} of ${this.name}`,
+      );
     if (offset <= this.highWatermark) return false;
     this.state.setHighWatermark(offset);
     return true;
@@ -481,6 +481,7 @@ export class PartitionLog {
   relocate(directory: string): void {
     const { state } = this;
     state.directory = directory;
+    state.logDir = parentOf(directory);
     state.snapshots.relocate(directory);
     for (const segment of this.#allSegments()) segment.relocate(directory);
   }

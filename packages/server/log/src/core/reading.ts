@@ -29,6 +29,8 @@ interface Start {
   readonly place: BatchPlace | CachedPlace;
 }
 
+type DraftResult = { -readonly [Field in keyof ReadResult]: ReadResult[Field] };
+
 const MAX_COPIED_BYTES = 32 * 1024;
 const noTransactions: readonly AbortedTxn[] = [];
 
@@ -93,14 +95,12 @@ function readFrom(state: LogState, start: Start, bound: LogOffsetMetadata, optio
   if (maxBytes === 0 || isBeyond) return noRecords(state, fetchOffset, options.upperBound);
 
   const length = Math.min(endPosition - place.position, maxBytes);
-  const abortedTransactions =
-    options.upperBound === 'lastStable' ? findAborted(state, start, options.startOffset, length) : null;
-  return {
-    ...newResult(state, ErrorCode.NONE, fetchOffset),
-    records: bytesOf(state, start, length, options.mayCopy === true),
-    firstEntryIncomplete: maxBytes < place.size,
-    abortedTransactions,
-  };
+  const result = newResult(state, ErrorCode.NONE, fetchOffset);
+  if (options.upperBound === 'lastStable')
+    result.abortedTransactions = findAborted(state, start, options.startOffset, length);
+  result.records = bytesOf(state, start, length, options.mayCopy === true);
+  result.firstEntryIncomplete = maxBytes < place.size;
+  return result;
 }
 
 /**
@@ -212,10 +212,11 @@ export function collectAborted(
 
 function noRecords(state: LogState, fetchOffset: LogOffsetMetadata, upperBound: UpperBound): ReadResult {
   const result = newResult(state, ErrorCode.NONE, fetchOffset);
-  return upperBound === 'lastStable' ? { ...result, abortedTransactions: noTransactions } : result;
+  if (upperBound === 'lastStable') result.abortedTransactions = noTransactions;
+  return result;
 }
 
-function newResult(state: LogState, errorCode: ErrorCode, fetchOffset: LogOffsetMetadata): ReadResult {
+function newResult(state: LogState, errorCode: ErrorCode, fetchOffset: LogOffsetMetadata): DraftResult {
   return {
     errorCode,
     records: EMPTY_BYTES,

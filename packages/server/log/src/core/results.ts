@@ -25,7 +25,7 @@ export interface AppendOptions {
   /** Default `client`. With `raftLeader`, the batches already have their offsets and epoch. */
   readonly origin?: AppendOrigin;
   /** From `startTransactionVerification`; required for the first batch of a transaction. */
-  readonly verificationGuard?: VerificationGuard;
+  readonly verificationGuard?: VerificationGuard | undefined;
   /** `transaction.version` of the coordinator that sends a marker; default 0. */
   readonly transactionVersion?: number;
   /**
