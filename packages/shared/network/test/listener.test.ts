@@ -60,6 +60,22 @@ async function read(socket: Socket, length: number): Promise<string> {
   return received.toString('latin1', 0, length);
 }
 
+testOnBoth('sends the responses that are ready together with one write', async ({ bindListener, openSocket }) => {
+  const handler = new EchoHandler();
+  const writes: number[] = [];
+  const probe = { ...silentProbe, onBytesOut: (length: number) => void writes.push(length) };
+  const listener = await bindListener(handler, { probe });
+  listener.open();
+  const socket = await openSocket(listener);
+  const frames = Buffer.concat(['slow overlap 1', 'slow overlap 2', 'slow overlap 3'].map(frameOf));
+  socket.write(frames);
+  await until(() => handler.held.length === 3);
+  for (const send of handler.held) queueMicrotask(send);
+  assert.equal(await read(socket, frames.length), frames.toString('latin1'));
+  assert.deepEqual(writes, [frames.length]);
+  await listener.stop(0);
+});
+
 testOnBoth(
   'sends responses in request order, even if a later one is ready first',
   async ({ bindListener, openSocket }) => {

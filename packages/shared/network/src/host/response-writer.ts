@@ -94,46 +94,56 @@ export class ResponseWriter {
     if (!this.#transport.isClosed) this.#probe.onBytesOut(this.#transport.write(chunks));
   }
 
+  /**
+   * Sends the queued chunks. A response that the socket accepts at once is sent before this method returns.
+   * Code path: fetch, step 9 — sends file bytes with `sendfile(2)`, or piece by piece.
+   */
   async #stream(): Promise<void> {
+    const transport = this.#transport;
     this.#streaming = true;
+
     try {
       for (let chunk = this.#queue.shift(); chunk !== undefined; chunk = this.#queue.shift()) {
         if (chunk instanceof Uint8Array) this.#send([chunk]);
-        else await this.#sendSource(chunk);
+        else {
+          try {
+            for (const wait of this.#sendSource(chunk)) await wait;
+          } finally {
+            chunk.release();
+          }
+        }
       }
     } catch (error) {
       const failure = new Error(`cannot read a response from its file: ${String(error)}`);
-      this.#transport.close(Object.assign(failure, { code: UNREADABLE_FILE }));
+      transport.close(Object.assign(failure, { code: UNREADABLE_FILE }));
     } finally {
       this.#streaming = false;
     }
-    if (!this.#transport.isClosed) this.#onStreamed();
+
+    if (!transport.isClosed) this.#onStreamed();
   }
 
-  /** Code path: fetch, step 9 — sends file bytes with `sendfile(2)`, or piece by piece. */
-  async #sendSource(source: ByteSource): Promise<void> {
+  /** Sends a source. Yields what it must wait for before it continues. */
+  *#sendSource(source: ByteSource): Generator<Promise<unknown>> {
     const transport = this.#transport;
+    const total = source.byteLength;
+    let offset = 0;
 
-    try {
-      const total = source.byteLength;
-      let offset = 0;
-
-      while (offset < total && !transport.isClosed) {
-        const sent = transport.sendFile?.(source, offset) ?? 'unable';
-        if (typeof sent === 'number') {
-          offset += sent;
-          this.#probe.onBytesOut(sent);
-          // Yield after a large piece. Otherwise, a socket that accepts piece after piece without blocking would keep
-          // the other connections waiting.
-          if (sent >= LONG_PIECE_BYTES) await nextSendingTurn();
-          else if (offset < total) await nextTurn();
-          continue;
-        }
-        if (sent === 'queued') await transport.flushed();
-        else offset += await this.#sendPiece(source, offset, sent === 'full' ? SHORT_PIECE_BYTES : PIECE_BYTES);
+    while (offset < total && !transport.isClosed) {
+      const sent = transport.sendFile?.(source, offset) ?? 'unable';
+      if (sent === 'queued') yield transport.flushed();
+      else if (typeof sent === 'string') {
+        yield this.#sendPiece(source, offset, sent === 'full' ? SHORT_PIECE_BYTES : PIECE_BYTES).then((length) => {
+          offset += length;
+        });
+      } else {
+        offset += sent;
+        this.#probe.onBytesOut(sent);
+        // Yield after a large piece. Otherwise, a socket that accepts piece after piece without blocking would keep
+        // the other connections waiting.
+        if (sent >= LONG_PIECE_BYTES) yield nextSendingTurn();
+        else if (offset < total) yield nextTurn();
       }
-    } finally {
-      source.release();
     }
   }
 

@@ -7,7 +7,7 @@
  */
 
 import type { Buffer } from 'node:buffer';
-import type { Clock, Logger } from '@skarab/base';
+import { type Clock, type Logger, realTimers } from '@skarab/base';
 import { FrameAssembler, type FrameError } from '@skarab/protocol';
 import { ANONYMOUS, type Principal, type SaslAuthenticator } from '@skarab/security';
 import type { FramePool } from '../core/frame-pool.ts';
@@ -75,7 +75,7 @@ export class ServerConnection implements PeerConnection {
   readonly #stall = new MemoryStall();
   /** Whether the request that started last may overlap with other requests. Only Produce requests may. */
   #isAppending = false;
-  readonly #onMemory = (): void => this.#pump();
+  readonly #pumpLater = (): void => this.#pump();
   #busyAtMs = Number.NEGATIVE_INFINITY;
   /** True while the next request waits for a later event loop turn, so that other connections can run first. */
   #isYielding = false;
@@ -214,7 +214,7 @@ export class ServerConnection implements PeerConnection {
   get #lacksMemory(): boolean {
     const bytes = this.#assembler.largeFrameBytes;
     if (bytes === 0 || this.#reservedBytes > 0) return false;
-    if (!this.#settings.budget.reserve(bytes, this.#onMemory)) return true;
+    if (!this.#settings.budget.reserve(bytes, this.#pumpLater)) return true;
     this.#reservedBytes = bytes;
     return false;
   }
@@ -299,20 +299,23 @@ export class ServerConnection implements PeerConnection {
       this.#stall.onMoved(bytes);
       budget.release(bytes);
       this.#requests.complete(request, response);
-      this.#pump();
+      // Overlapping requests often complete together. Waiting for them lets one write send all their responses.
+      if (this.#requests.running > 1) realTimers.queueMicrotask(this.#pumpLater);
+      else this.#pump();
     });
   }
 
   #sendFinished(): boolean {
-    let sent = false;
-    for (let done = this.#requests.takeFinished(); done !== undefined; done = this.#requests.takeFinished()) {
-      if (done.response !== null && done.response !== undefined) {
-        this.#writer.write(done.response);
-        this.lastActiveMs = this.#settings.clock.monotonicMs();
-      }
-      sent = true;
+    let done = this.#requests.takeFinished();
+    if (done === undefined) return false;
+    let chunks: ResponseChunks = [];
+    for (; done !== undefined; done = this.#requests.takeFinished())
+      if (done.response != null) chunks = chunks.length === 0 ? done.response : chunks.concat(done.response);
+    if (chunks.length > 0) {
+      this.#writer.write(chunks);
+      this.lastActiveMs = this.#settings.clock.monotonicMs();
     }
-    return sent;
+    return true;
   }
 
   #pause(): void {
@@ -344,7 +347,7 @@ export class ServerConnection implements PeerConnection {
 
   /** Frees the memory of a partly received request that will never be completed. */
   #dropIncomplete(): void {
-    this.#settings.budget.stopWaiting(this.#onMemory);
+    this.#settings.budget.stopWaiting(this.#pumpLater);
     this.#assembler.discard();
     this.#releaseReserved();
   }
