@@ -16,8 +16,16 @@ const fileOf = (bytes: Uint8Array): ByteSource => ({
   release: () => {},
 });
 
-test('records become separate chunks without being copied', () => {
-  const payload = Uint8Array.of(1, 2, 3);
+test('small records share a chunk with the fields around them', () => {
+  const writer = new Writer(16);
+  writer.int8(1);
+  writer.records(Uint8Array.of(7, 8, 9), true);
+  writer.int8(2);
+  assert.deepEqual(writer.chunks().map(hex), ['010407080902']);
+});
+
+test('large records and files become separate chunks without being copied', () => {
+  const payload = new Uint8Array(5000);
   const file = fileOf(new Uint8Array(1000));
   const writer = new Writer();
   writer.int8(1);
@@ -25,10 +33,10 @@ test('records become separate chunks without being copied', () => {
   writer.records(file, false);
   writer.records(new Uint8Array(0), true);
   writer.int8(2);
-  assert.equal(writer.size, 1 + 1 + 3 + 4 + 1000 + 1 + 1);
+  assert.equal(writer.size, 1 + 2 + 5000 + 4 + 1000 + 1 + 1);
   const chunks = writer.chunks();
   assert.equal(chunks.length, 5);
-  assert.equal(hex(chunks[0]), '0104');
+  assert.equal(hex(chunks[0]), '018927');
   assert.equal(chunks[1], payload);
   assert.equal(hex(chunks[2]), '000003e8');
   assert.equal(chunks[3], file);
@@ -77,7 +85,7 @@ test('grows beyond its capacity', () => {
 test('keeps finished chunks when it grows', () => {
   const writer = new Writer(8);
   writer.int32(7);
-  writer.records(Uint8Array.of(1), true);
+  writer.records(Uint8Array.of(1, 2, 3, 4), true);
   writer.rawBytes(new Uint8Array(100).fill(5));
-  assert.deepEqual(writer.chunks().map(hex), ['0000000702', '01', '05'.repeat(100)]);
+  assert.deepEqual(writer.chunks().map(hex), ['0000000705', '01020304', '05'.repeat(100)]);
 });

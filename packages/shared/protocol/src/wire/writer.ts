@@ -1,6 +1,6 @@
 /**
- * Writes the protocol's big-endian primitives to a list of chunks: small fields are collected in buffers, records are
- * passed through.
+ * Writes the protocol's big-endian primitives to a list of chunks: small fields are collected in buffers, large records
+ * are passed through.
  *
  * Writers without a capacity take their buffers from a shared slab, so that a small message needs no allocation. The
  * bytes that `chunks()` returns stay valid. Messages are written in a single pass, without determining their size
@@ -19,6 +19,8 @@ export const NO_TAG = 0x80000000;
 const SLAB_SIZE = 64 * 1024;
 /** If less than this remains of the slab, it is not reused. */
 const MIN_REUSED_SIZE = 512;
+/** Copying this many bytes of records costs less than two more chunks in a write to a socket. */
+const MAX_COPIED_RECORDS = 4 * 1024;
 /** The maximum size of a string in bytes. */
 const MAX_STRING_SIZE = 0x7fff;
 /** For strings up to this length, the writer first tries a fast path that copies ASCII characters byte by byte. */
@@ -215,11 +217,18 @@ export class Writer {
     this.#buffer.set(value, position);
   }
 
-  /** Adds the records as a separate chunk without copying them. */
+  /** Adds the records as a separate chunk without copying them, unless they are small and in memory. */
   records(value: RecordsPayload, flexible: boolean): void {
     if (flexible) this.unsignedVarint(value.byteLength + 1);
     else this.int32(value.byteLength);
     if (value.byteLength === 0) return;
+    if (
+      value instanceof Uint8Array &&
+      value.length <= Math.min(MAX_COPIED_RECORDS, this.#buffer.length - this.#position)
+    ) {
+      this.rawBytes(value);
+      return;
+    }
     this.#endChunk();
     this.#chunks.push(value);
     this.#chunksSize += value.byteLength;
