@@ -42,6 +42,8 @@ export class FramePool {
   constructor(maxIdleBytes: number, overwritesReleased = false) {
     this.#maxIdleBytes = maxIdleBytes;
     this.#overwritesReleased = overwritesReleased;
+    // When a process first frees a buffer, V8 discards all optimized code that uses typed arrays. Now it has none.
+    Buffer.from(new ArrayBuffer(1)).buffer.transfer(0);
   }
 
   /** The total size of the large buffers that are kept for reuse. */
