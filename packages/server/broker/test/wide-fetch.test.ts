@@ -99,3 +99,12 @@ test('returns records of a limited number of partitions, and of the others in th
   }
   assert.equal(seen.size, PARTITIONS);
 });
+
+test('a parked fetch gets the records of all partitions that were written in the same turn', async (t) => {
+  const { writer, reader } = await startWideNode(t);
+  const fetched = fetchWide(reader, [0, 1, 2], { id: 0, epoch: -1 }, 3_600_000);
+  // The fetch is parked by the time of this response.
+  await write(writer, [3]);
+  await Promise.all([write(writer, [0]), write(writer, [2])]);
+  assert.deepEqual((await fetched).withRecords, [0, 2]);
+});

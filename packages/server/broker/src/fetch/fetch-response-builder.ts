@@ -12,7 +12,10 @@ import {
   type FetchResponse,
   type FetchResponsePartitionData,
   newFetchResponse,
+  newFetchResponseEpochEndOffset,
+  newFetchResponseLeaderIdAndEpoch,
   newFetchResponsePartitionData,
+  newFetchResponseSnapshotId,
   Writer,
 } from '@skarab/protocol';
 import { hintLeaders } from '../metadata/leader-hints.ts';
@@ -115,16 +118,19 @@ export class FetchResponseBuilder {
   #describe(requested: FetchPartition, result: PartitionReadResult): FetchResponsePartitionData {
     const isOldClient = this.#options.apiVersion < STORAGE_ERROR_VERSION;
     const isStorageError = result.errorCode === ErrorCode.KAFKA_STORAGE_ERROR;
-    const data = newFetchResponsePartitionData({
+    const data: FetchResponsePartitionData = {
       partitionIndex: requested.partition,
       errorCode: isOldClient && isStorageError ? ErrorCode.NOT_LEADER_OR_FOLLOWER : result.errorCode,
       highWatermark: BigInt(result.highWatermark),
       lastStableOffset: BigInt(result.lastStableOffset),
       logStartOffset: BigInt(result.logStartOffset),
+      divergingEpoch: newFetchResponseEpochEndOffset(),
+      currentLeader: newFetchResponseLeaderIdAndEpoch(),
+      snapshotId: newFetchResponseSnapshotId(),
       abortedTransactions: isRejected(result) ? [] : null,
       preferredReadReplica: result.preferredReadReplica,
       records: EMPTY_BYTES,
-    });
+    };
     if (result.diverging !== undefined) {
       data.divergingEpoch = { epoch: result.diverging.epoch, endOffset: BigInt(result.diverging.endOffset) };
     }

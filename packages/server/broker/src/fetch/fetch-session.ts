@@ -23,6 +23,7 @@ export interface FetchPartition {
 
 /** A partition in a fetch session, and the offsets that the broker last sent to the client for it. */
 export interface SessionPartition extends FetchPartition {
+  readonly key: string;
   sentHighWatermark: number;
   sentLogStartOffset: number;
 }
@@ -79,7 +80,7 @@ export class FetchSession {
     const key = sessionKey(this.usesTopicIds, partition);
     const known = this.#partitions.get(key);
     if (known === undefined) {
-      const added = { ...partition, sentHighWatermark: -1, sentLogStartOffset: -1 };
+      const added = { ...partition, key, sentHighWatermark: -1, sentLogStartOffset: -1 };
       this.#partitions.set(key, added);
       return added;
     }
@@ -119,8 +120,7 @@ export class FetchSession {
     partition.sentHighWatermark = isApplied ? outcome.highWatermark : -1;
     partition.sentLogStartOffset = outcome.logStartOffset;
     if (outcome.recordsBytes === 0) return;
-    const key = sessionKey(this.usesTopicIds, partition);
-    if (this.#partitions.delete(key)) this.#partitions.set(key, partition);
+    if (this.#partitions.delete(partition.key)) this.#partitions.set(partition.key, partition);
   }
 
   /**

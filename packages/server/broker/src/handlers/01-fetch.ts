@@ -145,7 +145,7 @@ class FetchCall implements FetchWatcher {
    * read, which made the results outdated.
    */
   #mustComplete = false;
-  #response: PromiseWithResolvers<FetchResponse> | undefined;
+  #wake: (() => void) | undefined;
 
   constructor(deps: FetchDependencies, context: RequestContext, request: FetchRequest, fetch: FetchContext) {
     this.#deps = deps;
@@ -246,16 +246,20 @@ class FetchCall implements FetchWatcher {
       if (results[index++]?.remote !== undefined) this.#deps.replicas.get(topic!, partition)?.watchers.remove(this);
   }
 
-  /** Parks the request and releases `results`. The partitions are read again when the request completes. */
+  /**
+   * Parks the request and releases `results`. The partitions are read again in a microtask after the request is woken.
+   * One write or one fetch of a follower often advances several partitions, and the response then has them all.
+   */
   #park(results: readonly PartitionReadResult[]): Promise<FetchResponse> {
     for (const result of results) releaseRecords(result);
-    this.#response = Promise.withResolvers();
+    const { promise: woken, resolve: wake } = Promise.withResolvers<void>();
+    this.#wake = wake;
     this.#remoteWait = RemoteWait.of(results, () => this.#forceComplete());
     if (this.#remoteWait !== undefined) this.#unwatchRemote(results);
     const waitMs = this.#remoteWait === undefined ? this.#request.maxWaitMs : this.#deps.remoteWaitMs();
-    this.#parked = this.#deps.purgatory.park(waitMs, () => this.#complete());
+    this.#parked = this.#deps.purgatory.park(waitMs, wake);
     if (this.#mustComplete) this.#forceComplete();
-    return this.#response.promise;
+    return woken.then(() => this.#complete());
   }
 
   onReadable(bytes: number): void {
@@ -269,15 +273,14 @@ class FetchCall implements FetchWatcher {
 
   #forceComplete(): void {
     this.#mustComplete = true;
-    if (this.#parked?.complete() === true) this.#complete();
+    if (this.#parked?.complete() === true) this.#wake?.();
   }
 
-  #complete(): void {
+  #complete(): FetchResponse | Promise<FetchResponse> {
     this.#unwatch();
-    const { resolve, reject } = this.#response!;
     const reading = this.#readAll(false);
-    if (this.#fetch.partitions.length <= PARTITIONS_PER_SLICE) resolve(this.#respond(finishNow(reading)));
-    else finishInTurns(reading, this.#deps.clock).then((results) => resolve(this.#respond(results)), reject);
+    if (this.#fetch.partitions.length <= PARTITIONS_PER_SLICE) return this.#respond(finishNow(reading));
+    return finishInTurns(reading, this.#deps.clock).then((results) => this.#respond(results));
   }
 
   /** Reads the partitions in order under a shared byte budget, one slice at a time. */
@@ -386,18 +389,17 @@ class FetchCall implements FetchWatcher {
 
     const { sessionId, included } = this.#fetch.conclude(results.map(outcomeOf));
     const builder = this.#newBuilder(sessionId);
-    const order = partitions.map((_, i) => i);
-    const wasRejected = (i: number): boolean => isRejected(results[i]!);
+    const rejected: number[] = [];
 
-    for (const i of [...order.filter((i) => !wasRejected(i)), ...order.filter(wasRejected)]) {
-      if (included[i] !== true) {
-        releaseRecords(results[i]!);
-        continue;
+    results.forEach((result, i) => {
+      if (included[i] !== true) releaseRecords(result);
+      else if (isRejected(result)) rejected.push(i);
+      else {
+        this.#count(partitions[i]!, result);
+        builder.add(partitions[i]!, result);
       }
-      const requested = partitions[i]!;
-      this.#count(requested, results[i]!);
-      builder.add(requested, results[i]!);
-    }
+    });
+    for (const i of rejected) builder.add(partitions[i]!, results[i]!);
 
     return builder.build();
   }

@@ -53,7 +53,9 @@ test('deletes nothing below retention.bytes after a clean restart with many part
   const properties = { 'rlmm.config.remote.log.metadata.topic.min.isr': '1' };
   const tiered = await TieredCluster.start(t, { brokers: 2, replicas, configs, properties });
   for (const partition of replicas.keys()) await tiered.produce(4 * PER_SEGMENT + 1, { partition });
-  await tiered.until(() => tiered.stored.length === 16 * 4);
+  // A copy whose object is stored, but whose end is not recorded yet, would be repeated after the restart.
+  const isCopied = (index: number) => tiered.log(1, index).tier.highestRemoteOffset === 4 * PER_SEGMENT - 1;
+  await tiered.until(() => replicas.keys().every(isCopied));
   await tiered.run(tiered.cluster.broker(2).stop());
   await whileDown(tiered, 1, () => {});
   await tiered.simulation.pass(1000);

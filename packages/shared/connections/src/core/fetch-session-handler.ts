@@ -43,15 +43,17 @@ export class FetchSessionHandler {
   #sessionId = NO_SESSION;
   #nextEpoch = INITIAL_EPOCH;
   /** The partitions and fetch positions that the broker has cached for this session. */
-  #partitions = new Map<string, FetchPosition>();
+  #partitions: ReadonlyMap<string, FetchPosition> = new Map();
 
   /**
    * Returns the session fields of a request that fetches exactly the `wanted` partitions. The map's keys can be any
-   * strings that identify the partitions. Returns undefined if the request would be empty.
+   * strings that identify the partitions, and the map must not change afterwards. Returns undefined if the request
+   * would be empty.
    */
   build(wanted: ReadonlyMap<string, FetchPosition>): SessionRequest | undefined {
+    const before = this.#partitions;
+    this.#partitions = wanted;
     if (this.#nextEpoch === INITIAL_EPOCH) {
-      this.#partitions = new Map(wanted);
       if (wanted.size === 0) return undefined;
       return {
         sessionId: this.#sessionId,
@@ -61,16 +63,17 @@ export class FetchSessionHandler {
       };
     }
 
-    const changed = [...wanted].filter(([key, now]) => !isSame(this.#partitions.get(key), now)).map(([, now]) => now);
-    const forgotten = [...this.#partitions].filter(([key, { topicId }]) => wanted.get(key)?.topicId !== topicId);
-    this.#partitions = new Map(wanted);
+    const changed: FetchPosition[] = [];
+    const forgotten: FetchPosition[] = [];
+    for (const [key, now] of wanted) if (!isSame(before.get(key), now)) changed.push(now);
+    for (const [key, old] of before) if (wanted.get(key)?.topicId !== old.topicId) forgotten.push(old);
     if (wanted.size === 0 && forgotten.length === 0) return undefined;
 
     return {
       sessionId: this.#sessionId,
       sessionEpoch: this.#nextEpoch,
       topics: topicsOf(changed),
-      forgottenTopicsData: forgottenOf(forgotten.map(([, partition]) => partition)),
+      forgottenTopicsData: forgotten.length === 0 ? [] : forgottenOf(forgotten),
     };
   }
 
