@@ -34,7 +34,9 @@ export function commitTransactionalOffsets(
 ): Verdict<TxnOffsetCommitResponse, GroupRecord> {
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch } = request;
   if (registry.get(groupId) === undefined && generationIdOrMemberEpoch >= 0)
-    return rejected(forVersion(ErrorCode.GROUP_ID_NOT_FOUND, apiVersion));
+    return rejected(
+      apiVersion < GROUP_ERRORS_MIN_VERSION ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.GROUP_ID_NOT_FOUND,
+    );
   const group = registry.getOrCreateSimple(groupId);
   const identity = { memberId, groupInstanceId, generationIdOrMemberEpoch };
   const origin: CommitOrigin = { ...identity, isTransactional: true, apiVersion };
@@ -56,8 +58,8 @@ export function commitTransactionalOffsets(
   return decided(commit.records, newTxnOffsetCommitResponse({ topics }));
 }
 
-/** Replaces the errors that older producers do not know with ILLEGAL_GENERATION. */
+/** Older producers do not know STALE_MEMBER_EPOCH. A share group's GROUP_ID_NOT_FOUND stays, as in Kafka. */
 function forVersion(error: ErrorCode, apiVersion: number): ErrorCode {
-  const isNew = error === ErrorCode.STALE_MEMBER_EPOCH || error === ErrorCode.GROUP_ID_NOT_FOUND;
-  return isNew && apiVersion < GROUP_ERRORS_MIN_VERSION ? ErrorCode.ILLEGAL_GENERATION : error;
+  const isUnknown = error === ErrorCode.STALE_MEMBER_EPOCH && apiVersion < GROUP_ERRORS_MIN_VERSION;
+  return isUnknown ? ErrorCode.ILLEGAL_GENERATION : error;
 }
