@@ -20,6 +20,7 @@ import {
   type GroupRequest,
   type GroupRequestKind,
   type GroupResponse,
+  type StatesToInitialize,
   type TransactionEnd,
 } from '../src/index.ts';
 import { MemoryHost } from './memory-host.ts';
@@ -41,6 +42,7 @@ export function countingRandom(): Random {
 /** An action of the test. */
 export type HostInput =
   | { readonly type: 'start' | 'elect' | 'resign' | 'restart' | 'shutdown' | 'hold-commits' | 'commit' }
+  | { readonly type: 'states-initialized' }
   | { readonly type: 'advance'; readonly ms: number }
   | { readonly type: 'fail-next'; readonly error: ErrorCode }
   | { readonly type: 'topics-deleted'; readonly topics: readonly DeletedTopic[] }
@@ -104,6 +106,8 @@ export class GroupHost extends MemoryHost<GroupCoordinatorEffect> {
   readonly #failNext: ErrorCode[] = [];
   /** The IDs of failed appends. */
   readonly failed = new Set<number>();
+  /** The requests to the share coordinator that have no result yet. */
+  readonly #initializing: StatesToInitialize[] = [];
   #isHoldingCommits = false;
   override coordinator: GroupCoordinator;
   readonly #options: GroupHostOptions;
@@ -197,6 +201,15 @@ export class GroupHost extends MemoryHost<GroupCoordinatorEffect> {
     this.settle();
   }
 
+  /** Completes all requests to initialize share states. */
+  statesInitialized(): void {
+    this.#begin({ type: 'states-initialized' });
+    for (const states of this.#initializing.splice(0)) {
+      this.coordinator.onShareStatesInitialized(states, true, this.nowMs);
+      this.settle();
+    }
+  }
+
   /** Replaces the topics of the cluster. */
   setTopics(topics: readonly TestTopic[]): void {
     const before = this.#topics;
@@ -268,6 +281,7 @@ export class GroupHost extends MemoryHost<GroupCoordinatorEffect> {
     this.steps.at(-1)!.effects.push(effect);
     if (effect.type === 'append' || effect.type === 'appendMarker') this.#append(effect);
     else if (effect.type === 'load') this.loadLog(effect);
+    else if (effect.type === 'initializeShareStates') this.#initializing.push(effect.states);
     else if (effect.type === 'transactionEnded') this.ended.set(effect.token, effect.errorCode);
     else if (effect.type === 'respond') {
       if (this.responses.has(effect.token)) throw new Error(`token ${effect.token} has two responses`);

@@ -32,6 +32,7 @@ import {
   newOffsetDeleteRequestTopic,
   newOffsetFetchRequestGroup,
   newOffsetFetchRequestTopics,
+  newShareGroupHeartbeatRequest,
   newStreamsGroupDescribeRequest,
   newSyncGroupRequest,
   newSyncGroupRequestAssignment,
@@ -159,6 +160,9 @@ export class GroupScript {
       case 'topics-deleted':
         host.topicsDeleted(command.words.map((name) => ({ name, id: command.optional('id') ?? topicIdOf(name) })));
         return [];
+      case 'states-initialized':
+        host.statesInitialized();
+        return [];
       case 'topics':
         host.setTopics(command.words.map(topicOf));
         return [];
@@ -223,6 +227,12 @@ export class GroupScript {
       case 'describe-consumers':
         host.send('consumerGroupDescribe', newConsumerGroupDescribeRequest({ groupIds: [...command.words] }), context);
         return;
+      case 'share-beat': {
+        const subscribedTopicNames = command.named.has('topics') ? command.list('topics') : null;
+        const fields = { groupId, memberId, memberEpoch: command.number('epoch', 0), subscribedTopicNames };
+        host.send('shareGroupHeartbeat', newShareGroupHeartbeatRequest(fields), context);
+        return;
+      }
       case 'streams-beat':
         host.send('streamsGroupHeartbeat', streamsBeatOf(command, groupId), context);
         return;
@@ -409,6 +419,7 @@ const latest: Readonly<Record<string, number>> = {
   'txn-commit': 5,
   fetch: 10,
   beat: 1,
+  'share-beat': 1,
   'streams-beat': 1,
   'describe-consumers': 1,
   describe: 6,

@@ -80,7 +80,6 @@ function textOf(effect: RespondEffect): string {
       const { errorCode, protocolType, protocolName, assignment } = effect.response;
       return `${errorName(errorCode)} ${protocolType}/${protocolName} '${Buffer.from(assignment)}'`;
     }
-    case 'shareGroupHeartbeat':
     case 'shareGroupDescribe':
       return JSON.stringify(effect.response);
     case 'heartbeat':
@@ -109,6 +108,7 @@ function textOf(effect: RespondEffect): string {
       );
       return [errorName(effect.response.errorCode), ...lines].join('\n  ');
     }
+    case 'shareGroupHeartbeat':
     case 'consumerGroupHeartbeat':
       return beatText(effect.response);
     case 'consumerGroupDescribe':
@@ -203,7 +203,7 @@ function describeConsumerRecord(record: ConsumerGroupRecord): string {
   }
 }
 
-function beatText(response: GroupResponse<'consumerGroupHeartbeat'>): string {
+function beatText(response: GroupResponse<'consumerGroupHeartbeat' | 'shareGroupHeartbeat'>): string {
   const { errorCode, errorMessage, memberId, memberEpoch, heartbeatIntervalMs, assignment } = response;
   if (errorCode !== 0) return `${errorName(errorCode)} '${errorMessage}'`;
   const given = assignment === null ? '' : ` has [${assignment.topicPartitions.map(partitionsText).join(' ')}]`;

@@ -11,6 +11,7 @@ import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import { seeds } from '../../../../tests/harness/seeds.ts';
 import { countingRandom } from './group-host.ts';
 import { GroupScript } from './group-script.ts';
+import { runIdleGroups } from './idle-groups.ts';
 import { compareWithJvm, type NamedHost } from './oracle/compare.ts';
 import { World } from './random-clients.ts';
 import { ConsumerWorld } from './random-consumers.ts';
@@ -32,6 +33,13 @@ test('transcripts match the JVM', async (t) => {
     for (const [index, host] of script.hosts.entries()) hosts.push({ name: `${file} ${index + 1}`, host });
   }
   assert.ok((await compareWithJvm(jvm, hosts)) > 200);
+});
+
+test('idle groups of every type expire as in the JVM', async (t) => {
+  const jvm = await requireKafkaJvm(t);
+  if (jvm === undefined) return;
+  const hosts = runIdleGroups().map(({ host, ...idleness }) => ({ name: JSON.stringify(idleness), host }));
+  assert.ok((await compareWithJvm(jvm, hosts)) > 1000);
 });
 
 test('random clients match the JVM', async (t) => {

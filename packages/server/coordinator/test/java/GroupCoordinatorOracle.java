@@ -55,6 +55,8 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.util.PartitionMetadataClient;
+import org.apache.kafka.server.share.persister.InitializeShareGroupStateParameters;
+import org.apache.kafka.server.share.persister.InitializeShareGroupStateResult;
 import org.apache.kafka.server.share.persister.Persister;
 import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
@@ -247,6 +249,23 @@ public class GroupCoordinatorOracle {
             return null;
         });
 
+    private final ArrayDeque<Runnable> initializations = new ArrayDeque<>();
+
+    /** Initializes share states when the test says so. */
+    private final Persister persister = (Persister) Proxy.newProxyInstance(
+        Persister.class.getClassLoader(), new Class<?>[] {Persister.class}, (proxy, method, arguments) -> {
+            if (!method.getName().equals("initializeState")) return null;
+            var response = new InitializeShareGroupStateResponseData();
+            for (var topic : ((InitializeShareGroupStateParameters) arguments[0]).groupTopicPartitionData().topicsData())
+                response.results().add(new InitializeShareGroupStateResponseData.InitializeStateResult()
+                    .setTopicId(topic.topicId())
+                    .setPartitions(topic.partitions().stream()
+                        .map(one -> new InitializeShareGroupStateResponseData.PartitionResult().setPartition(one.partition())).toList()));
+            var result = new CompletableFuture<InitializeShareGroupStateResult>();
+            initializations.addLast(() -> result.complete(InitializeShareGroupStateResult.from(response)));
+            return result;
+        });
+
     private MetadataImage image = MetadataImage.EMPTY;
     private Map<String, String> properties = Map.of();
     private CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime;
@@ -288,7 +307,7 @@ public class GroupCoordinatorOracle {
             .withCachedBufferMaxBytesSupplier(config::cachedBufferMaxBytes)
             .build();
         service = new GroupCoordinatorService(
-            new LogContext(), config, runtime, metrics, groupConfigs, silent(Persister.class), timer,
+            new LogContext(), config, runtime, metrics, groupConfigs, persister, timer,
             silent(PartitionMetadataClient.class), Optional.ofNullable(config.streamsGroupTopologyDescriptionPlugin(Map.of())), time);
         service.startup(() -> 1);
         if (image != MetadataImage.EMPTY)
@@ -384,6 +403,7 @@ public class GroupCoordinatorOracle {
                 CountingRandom.count = 0;
                 scheduled.clear();
                 background.clear();
+                initializations.clear();
                 image = MetadataImage.EMPTY;
                 log.clear();
                 logEndOffset = 0;
@@ -417,6 +437,14 @@ public class GroupCoordinatorOracle {
                 for (int i = 1; i < words.length; i++)
                     topics.add(new GroupCoordinatorShard.DeletedTopic(Uuid.fromString(words[i].split(":")[1]), words[i].split(":")[0]));
                 runtime.scheduleWriteAllOperation("on-topics-deleted", shard -> shard.onTopicsDeleted(topics));
+            }
+            case "states-initialized" -> {
+                // The service calls the persister from a timer without a delay.
+                advance(0);
+                while (!initializations.isEmpty()) {
+                    initializations.poll().run();
+                    settle();
+                }
             }
             case "topics" -> topics(words);
             case "request" -> request(words);
@@ -472,6 +500,8 @@ public class GroupCoordinatorOracle {
             case "consumerGroupDescribe" -> respond(token,
                 service.consumerGroupDescribe(context, new ConsumerGroupDescribeRequestData(bytes, (short) 1).groupIds())
                     .thenApply(groups -> new ConsumerGroupDescribeResponseData().setGroups(groups)), 1);
+            case "shareGroupHeartbeat" -> respond(token,
+                service.shareGroupHeartbeat(context, new ShareGroupHeartbeatRequestData(bytes, (short) 1)), 1);
             case "streamsGroupHeartbeat" -> respond(token,
                 service.streamsGroupHeartbeat(context, new StreamsGroupHeartbeatRequestData(bytes, (short) 1)).thenApply(result -> result.data()), 1);
             case "streamsGroupDescribe" -> {

@@ -41,6 +41,8 @@ const sortedLists: ReadonlySet<string> = new Set([
   'results',
   'topicPartitions',
   'subscribedTopicNames',
+  'initializedTopics',
+  'initializingTopics',
   'assignedPartitions',
   'partitionsPendingRevocation',
   // Java's immutable maps have a different iteration order in each run.
