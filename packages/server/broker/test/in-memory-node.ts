@@ -21,7 +21,7 @@ export interface InMemoryNode extends Target {
 
 /**
  * Formats the storage if necessary, and starts a node on free ports. `dataDir` contains the log directories of
- * `properties`.
+ * `properties`. A node with another `node.id` than 1 joins an existing quorum.
  */
 export async function startInMemoryNode(
   dataDir: string,
@@ -59,16 +59,20 @@ export async function startInMemoryNode(
   );
 
   const environment = { storage, clock: systemClock, random: systemRandom };
+  const controller = {
+    id: NODE_ID,
+    directoryId: randomUuid(systemRandom.bytes),
+    host: '127.0.0.1',
+    port: controllerPort,
+  };
   const request = {
     directories: config.logDirs,
     metadataLogDir: config.metadataLogDir,
-    nodeId: NODE_ID,
+    nodeId: config.nodeId,
     clusterId: CLUSTER_ID,
     controllerListenerName: 'CONTROLLER',
     hasDynamicQuorum: true,
-    initialControllers: [
-      { id: NODE_ID, directoryId: randomUuid(systemRandom.bytes), host: '127.0.0.1', port: controllerPort },
-    ],
+    ...(config.nodeId === NODE_ID && { initialControllers: [controller] }),
     ignoreFormatted: true,
     featureLevels: new Map<string, number>(),
     unstableFeatureVersionsEnabled: false,

@@ -9,6 +9,7 @@
 import { type Clock, type Logger, StateError, sleep } from '@skarab/base';
 import type { DynamicBrokerConfig } from '@skarab/config';
 import type { MetadataImage } from '@skarab/metadata';
+import { ApiError, ErrorCode } from '@skarab/protocol';
 
 export interface CurrentMetadataOptions {
   readonly config: DynamicBrokerConfig;
@@ -20,7 +21,7 @@ export interface CurrentMetadataOptions {
 
 const RETRY_MS = 50;
 
-/** @throws StateError if no controller responds within `initial.broker.registration.timeout.ms`. */
+/** @throws StateError if no controller reports that offset within `initial.broker.registration.timeout.ms`. */
 export async function currentMetadata(options: CurrentMetadataOptions): Promise<MetadataImage> {
   const { config, committedOffset, committedImage, clock, logger } = options;
   const timeoutMs = config.current.get('initial.broker.registration.timeout.ms');
@@ -30,11 +31,18 @@ export async function currentMetadata(options: CurrentMetadataOptions): Promise<
       return await committedImage(await committedOffset());
     } catch (error) {
       logger.debug({ error: String(error) }, 'cannot determine the committed metadata offset');
+      if (clock.monotonicMs() >= deadlineMs)
+        throw new StateError(
+          `unable to determine the committed metadata offset within ${timeoutMs} ms: ${reasonOf(error)}`,
+        );
     }
-    if (clock.monotonicMs() >= deadlineMs)
-      throw new StateError(
-        `unable to determine the committed metadata offset within ${timeoutMs} ms: no controller responds`,
-      );
     await sleep(clock, RETRY_MS);
   }
+}
+
+function reasonOf(error: unknown): string {
+  if (!(error instanceof ApiError)) return String(error);
+  if (error.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
+    return 'the principal of this node needs CLUSTER_ACTION on the cluster';
+  return error.errorCode === ErrorCode.REQUEST_TIMED_OUT ? 'no controller responds' : error.message;
 }

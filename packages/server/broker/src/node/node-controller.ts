@@ -67,7 +67,8 @@ export class NodeController implements MetadataPublisher {
     this.#channels = [lifecycle, replicas, forwarding];
 
     const isActive = (): boolean => metadata.leader.leaderId === nodeId;
-    this.committedOffset = async () => (isActive() ? metadata.highWatermark : remoteCommittedOffset(replicas));
+    this.committedOffset = async () =>
+      isActive() ? metadata.highWatermark : remoteCommittedOffset(replicas, metadata.leader.epoch);
     this.api = routedController({
       own: () => (isActive() ? local : undefined),
       remote: remoteController({ lifecycle, replicas, forwarding }),
