@@ -226,7 +226,7 @@ test('a new leader appends the dead letters that a killed leader has left', asyn
   assert.deepEqual(workers.letters, copiesUpTo(3));
 });
 
-test('stops waiting for the queue when the source is deleted', async (t) => {
+test('appends pending dead letters without their copies after the source is deleted', async (t) => {
   const workers = await Workers.start(t);
   const { tiered } = workers;
   await tiered.produce(1);
@@ -235,7 +235,12 @@ test('stops waiting for the queue when the source is deleted', async (t) => {
   await workers.reject(0, 0);
   await workers.deleteTopic(TOPIC);
   await tiered.simulation.pass(3000);
-  assert.equal(workers.metric('dead_letters_pending', 1), 0);
+  assert.equal(workers.metric('dead_letters_pending', 1), 1);
+
+  await tiered.run(tiered.cluster.broker(2).start());
+  await tiered.until(() => workers.metric('dead_letters_pending', 1) === 0);
+  assert.deepEqual(workers.letters, [[0, null]]);
+  assert.equal(workers.metric('dead_letters_uncopied_total', 1), 1);
 });
 
 test('waits briefly for a missing queue, then reports the lost offsets, and uses a recreated queue', async (t) => {

@@ -23,7 +23,7 @@ export const BATCHES_PER_BROKER = 4;
 const MAX_COUNTED_GROUPS = 10_000;
 
 export class DeadLetterQueues {
-  readonly topics: Pick<DeadLetterTopics, 'targetOf' | 'append'>;
+  readonly topics: Pick<DeadLetterTopics, 'targetOf' | 'append' | 'isDeleted'>;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Limits the batches in memory by target broker, so that a slow broker does not delay the letters for others. */

@@ -91,6 +91,11 @@ export class DeadLetterTopics {
     return { topic, topicId: known.id, partition, leaderId, maxBatchBytes: settings.maxMessageBytes };
   }
 
+  /** Whether a topic that this broker has hosted has been deleted since. */
+  isDeleted(topicId: Uuid): boolean {
+    return !this.#options.image().topics.byId.has(topicId);
+  }
+
   /** Returns an outage even after a success, because this broker learns of the new topic a little later. */
   async #create(name: string): Promise<DeadLetterFailure> {
     const configs = [

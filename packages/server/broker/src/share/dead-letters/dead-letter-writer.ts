@@ -10,6 +10,7 @@
  * - With a wrong configuration, the writer gives up as Kafka does, but only after a few seconds, in which a new topic
  *   can become known.
  * - If the topic rejects a batch, its records are sent one by one, and then without their copies.
+ * - If the source topic is deleted, no later leader can take over. The writer continues, without copies.
  *
  * Every delay and every loss is logged and counted. The limit of record locks bounds the pending ranges. After a
  * timeout or a change of the leader, a dead letter can be appended twice.
@@ -40,6 +41,7 @@ const BACKOFF = { initialMs: 100, maxMs: 2000 };
 /** A failure is reported only after it has lasted this long. */
 const PATIENCE_MS = 5000;
 const WARNING_INTERVAL_MS = 60_000;
+const DELETED_SOURCE = { at: async () => 'the topic has been deleted' };
 
 export class DeadLetterWriter implements BusyWriter {
   readonly #options: DeadLetterWriterOptions;
@@ -81,7 +83,13 @@ export class DeadLetterWriter implements BusyWriter {
   }
 
   get #isActive(): boolean {
-    return !this.#stopped.signal.aborted && !this.#options.queues.isClosed && this.#options.isLeader();
+    const { queues, isLeader } = this.#options;
+    return !this.#stopped.signal.aborted && !queues.isClosed && (isLeader() || this.#isSourceDeleted);
+  }
+
+  get #isSourceDeleted(): boolean {
+    const { queues, replica } = this.#options;
+    return queues.topics.isDeleted(replica.topicId);
   }
 
   async #drain(): Promise<void> {
@@ -108,7 +116,8 @@ export class DeadLetterWriter implements BusyWriter {
   /** Sends the next batch. Returns null if the next one can follow at once. */
   async #append(target: DeadLetterTarget): Promise<DeadLetterFailure | null> {
     const { settings, replica } = this.#options;
-    const source = settings().isDeadLetterCopied ? new SourceRecords(replica) : undefined;
+    const records = this.#isSourceDeleted ? DELETED_SOURCE : new SourceRecords(replica);
+    const source = settings().isDeadLetterCopied ? records : undefined;
     const letters = this.#letters().take(this.#singleCount > 0 ? 1 : Number.POSITIVE_INFINITY);
     const { count, failure } = await this.#send(target, letters, source);
     if (failure?.kind !== 'records') return failure;
@@ -212,7 +221,7 @@ export class DeadLetterWriter implements BusyWriter {
     for (; index < this.#ranges.length && lengthOf(this.#ranges[index]!) <= this.#doneCount; index++)
       this.#doneCount -= lengthOf(this.#ranges[index]!);
     const done = this.#ranges.splice(0, index);
-    if (this.#isActive) this.#options.onDone(done);
+    if (this.#isActive && !this.#isSourceDeleted) this.#options.onDone(done);
   }
 
   *#letters(): Generator<DeadLetter> {
