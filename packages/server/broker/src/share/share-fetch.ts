@@ -163,7 +163,8 @@ export class ShareFetch implements FetchWatcher {
       return result;
     });
     resolve([...results, ...this.#failed]);
-    for (const { host } of reads) host.wake();
+    // A read without records or an error has changed nothing, so the other waiting fetches need not read again.
+    for (const { host, bytes, errorCode } of reads) if (bytes.length > 0 || errorCode !== ErrorCode.NONE) host.wake();
   }
 
   #acquire({ at, host, fetchOffset, errorCode, bytes, abortedTransactions }: Read, maxRecords: number) {
