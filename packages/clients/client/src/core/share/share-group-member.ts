@@ -107,7 +107,9 @@ export class ShareGroupMember {
     const { errorCode, errorMessage, memberEpoch, heartbeatIntervalMs, assignment } = response;
     if (isCoordinatorGone(errorCode)) this.#ports.forgetCoordinator();
 
-    if (errorCode === ErrorCode.FENCED_MEMBER_EPOCH || errorCode === ErrorCode.UNKNOWN_MEMBER_ID) {
+    // For a join, GROUP_ID_NOT_FOUND means that the group has another type. Later, it means that the group is gone.
+    const isGroupGone = errorCode === ErrorCode.GROUP_ID_NOT_FOUND && this.#epoch !== 0;
+    if (isGroupGone || errorCode === ErrorCode.FENCED_MEMBER_EPOCH || errorCode === ErrorCode.UNKNOWN_MEMBER_ID) {
       this.#isBusy = false;
       this.#epoch = 0;
       this.#sendsAll = true;
