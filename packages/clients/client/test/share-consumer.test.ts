@@ -59,3 +59,17 @@ test('closes the session with a broker that leads none of its partitions, and op
     await until(() => closedCount >= moves);
   }
 });
+
+testWithFaults('renew says whether the broker has extended the lock', async (broker) => {
+  const scene = new Scene(new Kafka({ bootstrapServers: broker.bootstrapServers }));
+  await configureGroup(broker, 'renewing', { 'share.auto.offset.reset': 'earliest' });
+  await scene.write('slow', 1, [{ value: 'a' }, { value: 'b' }]);
+  await using consumer = scene.kafka.shareConsumer({ groupId: 'renewing', topics: 'slow', value: text });
+  const [first] = await consumer.acquire();
+  assert.deepEqual([await consumer.renew(first!), await consumer.renew(first!)], [true, true]);
+  assert.deepEqual([await consumer.settle(first!, 'accept'), await consumer.renew(first!)], [true, false]);
+
+  const [second] = await consumer.acquire();
+  broker.faults.fail('ShareAcknowledge', 'SHARE_SESSION_NOT_FOUND', { when: ({ isRenewAck }) => isRenewAck });
+  assert.equal(await consumer.renew(second!), false);
+});

@@ -25,6 +25,8 @@ interface SentOutcome {
 interface Held {
   readonly session: ShareSession;
   lockedAtMs: number;
+  /** Set while the application waits for an extension of the lock. */
+  renewal?: PromiseWithResolvers<boolean> | undefined;
 }
 
 /**
@@ -65,7 +67,10 @@ export class HeldRecords {
    * Queues the acknowledgement for the next request. Does nothing if this consumer no longer holds the record's lock.
    */
   acknowledge(record: AnyShareRecord, type: AcknowledgeType): void {
-    this.#held.get(record)?.session.acknowledge(record, type);
+    const held = this.#held.get(record);
+    if (held === undefined) return;
+    held.session.acknowledge(record, type);
+    endRenewal(held, false);
     this.#held.delete(record);
   }
 
@@ -79,12 +84,23 @@ export class HeldRecords {
     return new Promise((onConfirmed) => this.#sent.set(placeOf(record, record.offset), { session, onConfirmed }));
   }
 
+  /** Makes the lock of a record due for an extension. Resolves with whether the broker has extended it. */
+  renew(record: AnyShareRecord): Promise<boolean> {
+    const held = this.#held.get(record);
+    if (held === undefined) return Promise.resolve(false);
+    held.lockedAtMs = Number.NEGATIVE_INFINITY;
+    held.renewal ??= Promise.withResolvers();
+    return held.renewal.promise;
+  }
+
   /** Returns the records of a session whose locks must be extended now. */
   takeDue(session: ShareSession, nowMs: number): AnyShareRecord[] {
     const due: AnyShareRecord[] = [];
     if (session.lockTimeoutMs === 0) return due;
     for (const [record, held] of this.#held) {
-      if (held.session !== session || nowMs - held.lockedAtMs < session.lockTimeoutMs / 2) continue;
+      if (held.session !== session) continue;
+      if (!session.canRenew) endRenewal(held, false);
+      if (nowMs - held.lockedAtMs < session.lockTimeoutMs / 2) continue;
       held.lockedAtMs = nowMs;
       due.push(record);
     }
@@ -98,6 +114,7 @@ export class HeldRecords {
   lose(session: ShareSession): AnyShareRecord[] {
     const lost = [...this.#held].flatMap(([record, held]) => (held.session === session ? [record] : []));
     for (const record of lost) {
+      endRenewal(this.#held.get(record)!, false);
       this.#held.delete(record);
       record.lose();
     }
@@ -113,6 +130,11 @@ export class HeldRecords {
     const error = errorCode === ErrorCode.NONE ? undefined : errorName(errorCode);
     if (error !== undefined)
       this.#logger.warn({ topic, partition, error }, 'records were not acknowledged and will be delivered again');
+    if (types.values().some((type) => type === AcknowledgeType.RENEW))
+      for (const [record, held] of this.#held)
+        if (record.topic === topic && record.partition === partition && types.has(record.offset))
+          endRenewal(held, error === undefined);
+
     if (this.#sent.size === 0 && this.#onAcknowledged === undefined) return;
     const offsets = [...types].flatMap(([offset, type]) => (OUTCOMES.has(type) ? [offset] : []));
     for (const offset of offsets) this.#confirm(placeOf({ topic, partition }, offset), error === undefined);
@@ -123,6 +145,11 @@ export class HeldRecords {
     this.#sent.get(place)?.onConfirmed(isConfirmed);
     this.#sent.delete(place);
   }
+}
+
+function endRenewal(held: Held, isRenewed: boolean): void {
+  held.renewal?.resolve(isRenewed);
+  held.renewal = undefined;
 }
 
 function placeOf(partition: TopicPartition, offset: number): string {

@@ -147,6 +147,15 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
     return await this.#supply.settle(record as ShareRecord<unknown, unknown>, OUTCOMES[outcome]);
   }
 
+  /**
+   * Extends the lock of a record now. The consumer also does that by itself, so call this only to learn whether the
+   * record is still yours, for example before a step that is hard to undo. Resolves with false if it is not, if that is
+   * unknown, or if the broker is older than Kafka 4.2.
+   */
+  renew(record: ShareRecord<Key, Value>): Promise<boolean> {
+    return this.#supply.renew(record as ShareRecord<unknown, unknown>);
+  }
+
   /** Returns the current stalls. The list is empty while the consumer makes progress. */
   stalls(): Stall[] {
     return this.#supply.lifecycle.isClosed ? [] : this.#supply.stalls.current();

@@ -192,6 +192,12 @@ export class ShareSupply {
     return confirmation;
   }
 
+  /** Extends the lock of a record now. Resolves with whether the broker has done that. */
+  renew(record: AnyShareRecord): Promise<boolean> {
+    this.#loop.schedule();
+    return this.#held.renew(record);
+  }
+
   /** Lets the deserializers prepare each record. Releases all the records if one cannot be read. */
   async #prepareAll(records: readonly AnyShareRecord[]): Promise<void> {
     try {

@@ -50,6 +50,7 @@ const calls: readonly string[] = [
   `${VERIFIED_SHARE} --ack-pattern reject`,
   `${VERIFIED_SHARE} --ack-pattern renew --acknowledgement-mode sync`,
   `${VERIFIED_SHARE}-2 --max-messages 6 --offset-reset-strategy earliest --acknowledgement-mode sync --ack-pattern accept,REJECT,reject`,
+  `${VERIFIED_SHARE}-3 --max-messages 12 --offset-reset-strategy earliest --acknowledgement-mode sync --ack-pattern renew,renew,accept`,
   'kafka-replica-verification --version',
   'kafka-replica-verification --fetch-size 5 --version',
   'kafka-streams-application-reset --dry-run',

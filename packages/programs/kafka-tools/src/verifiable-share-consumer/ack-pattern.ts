@@ -2,14 +2,16 @@
 import type { ShareOutcome } from '@skarab/client';
 import { UsageError } from '@skarab/command-line';
 
+export type AckType = ShareOutcome | 'renew';
+
 const TYPES: readonly string[] = ['accept', 'release', 'reject', 'renew'];
 
 /**
- * Returns the cycle of outcomes, in which each `renew` is replaced by the outcome after it.
+ * Returns the cycle of types.
  *
  * @throws UsageError
  */
-export function parseAckPattern(text: string, mode: string): ShareOutcome[] {
+export function parseAckPattern(text: string, mode: string): AckType[] {
   if (text === '') return [];
   const types = text.split(',').map((type) => type.trim().toLowerCase());
   const unknown = types.find((type) => !TYPES.includes(type));
@@ -21,5 +23,5 @@ export function parseAckPattern(text: string, mode: string): ShareOutcome[] {
     throw new UsageError(
       "--ack-pattern must contain at least one non-RENEW type; a pattern of only 'renew' would re-deliver every record indefinitely without ever resolving it",
     );
-  return types.map((_, index) => [...types.slice(index), ...types].find((type) => type !== 'renew') as ShareOutcome);
+  return types as AckType[];
 }

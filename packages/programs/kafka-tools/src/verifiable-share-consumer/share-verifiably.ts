@@ -3,13 +3,13 @@
  * org.apache.kafka.tools.VerifiableShareConsumer.
  */
 
-import { Kafka, type ShareRecord, text } from '@skarab/client';
+import { type AcknowledgedRecords, Kafka, type ShareRecord, text } from '@skarab/client';
 import { alterConfigs, onlyResult } from '@skarab/client/admin';
 import { errorText } from '@skarab/command-line';
 import { mergedProperties } from '../client-options.ts';
 import { StopRequest } from '../stop-request.ts';
 import { eventPrinter } from '../verifiable-tools/events.ts';
-import { parseAckPattern } from './ack-pattern.ts';
+import { type AckType, parseAckPattern } from './ack-pattern.ts';
 import type { VerifiableShareConsumerContext } from './verifiable-share-consumer-options.ts';
 
 type TextRecord = ShareRecord<string, string>;
@@ -23,55 +23,63 @@ export async function shareVerifiably(context: VerifiableShareConsumerContext): 
   const kafka = Kafka.fromProperties(properties.set('bootstrap.servers', args.value('bootstrap-server')!));
   const stop = new StopRequest(endRequested, () => print('shutdown_requested'));
   const pattern = parseAckPattern(args.value('ack-pattern') ?? '', args.value('acknowledgement-mode') ?? 'auto');
-  /** The outcomes that the pattern has selected, by partition and offset, until a broker has responded. */
-  const decided = new Map<string, string>();
+  /** The types that the pattern has selected, by partition and offset, until a broker has responded. */
+  const decided = new Map<string, AckType>();
+  /** As in Kafka's tool, renewals count too. */
+  let acknowledged = 0;
 
-  const takeCounts = (partition: number, offsets: readonly number[]): Record<string, number> => {
+  const onAcknowledged = ({ topic, partition, offsets, error }: AcknowledgedRecords): void => {
+    const count = offsets.length;
     const counts: Record<string, number> = {};
     for (const offset of offsets) {
       const type = decided.get(`${partition} ${offset}`)?.toUpperCase();
       if (type !== undefined) counts[type] = (counts[type] ?? 0) + 1;
       decided.delete(`${partition} ${offset}`);
     }
-    return counts;
+    print('offsets_acknowledged', {
+      count,
+      partitions: [{ topic, partition, count, offsets }],
+      success: error === undefined,
+      error,
+      ackTypeCounts: pattern.length > 0 && error === undefined ? counts : undefined,
+    });
+    if (error === undefined) acknowledged += count;
   };
 
-  let acknowledged = 0;
-
+  const topics = args.value('topic')!;
   const consumer = kafka.shareConsumer({
     groupId,
-    topics: args.value('topic')!,
+    topics,
     key: text,
     value: text,
     signal: stop.signal,
-    onAcknowledged: ({ topic, partition, offsets, error }) => {
-      const count = offsets.length;
-      const counts = takeCounts(partition, offsets);
-      print('offsets_acknowledged', {
-        count,
-        partitions: [{ topic, partition, count, offsets }],
-        success: error === undefined,
-        error,
-        ackTypeCounts: pattern.length > 0 && error === undefined ? counts : undefined,
-      });
-      if (error === undefined) acknowledged += count;
-      if (limit >= 0 && acknowledged >= limit) stop.now();
-    },
+    onAcknowledged,
   });
 
-  let received: TextRecord[] = [];
-  const report = (): void => {
-    if (received.length === 0) return;
-    const groups = Map.groupBy(received, ({ partition }) => partition);
-    const partitions = [...groups].map(([partition, records]) => {
-      const offsets = records.map(({ offset }) => offset).sort((a, b) => a - b);
-      return { topic: records[0]!.topic, partition, count: records.length, offsets };
-    });
+  const report = (records: readonly TextRecord[]): void => {
     if (args.has('verbose'))
-      for (const { key, value, topic, partition, offset } of received)
+      for (const { key, value, topic, partition, offset } of records)
         print('record_data', { key, value, topic, partition, offset });
-    print('records_consumed', { count: received.length, partitions });
-    received = [];
+    print('records_consumed', { count: records.length, partitions: summarize(records) });
+  };
+
+  /** Acknowledges records that have been renewed `renewals` times. Resolves with those that are renewed once more. */
+  const acknowledge = async (records: readonly TextRecord[], renewals: number): Promise<TextRecord[]> => {
+    const renewed: TextRecord[] = [];
+    const lost: TextRecord[] = [];
+    await Promise.all(
+      records.map(async (record) => {
+        const type = pattern[(record.offset + renewals) % pattern.length] ?? 'accept';
+        decided.set(`${record.partition} ${record.offset}`, type);
+        if (type === 'renew') ((await consumer.renew(record)) ? renewed : lost).push(record);
+        else await consumer.settle(record, type);
+      }),
+    );
+    for (const one of summarize(renewed)) onAcknowledged({ ...one, error: undefined });
+    for (const one of summarize(lost)) onAcknowledged({ ...one, error: 'the lock was not extended' });
+    await Promise.all(lost.map((record) => consumer.settle(record, 'release')));
+    decided.clear();
+    return renewed;
   };
 
   print('startup_complete');
@@ -84,25 +92,28 @@ export async function shareVerifiably(context: VerifiableShareConsumerContext): 
       print('offset_reset_strategy_set', { offsetResetStrategy: strategy });
     }
 
-    if (limit !== 0)
-      for await (const record of consumer) {
-        // Report records that arrive together in one event. The event is printed before a broker can respond to their
-        // acknowledgements.
-        if (received.length === 0) setImmediate(report);
-        received.push(record);
-
-        const outcome = pattern[record.offset % pattern.length];
-        if (outcome !== undefined) decided.set(`${record.partition} ${record.offset}`, outcome);
-        if (outcome === 'release' || outcome === 'reject') record[outcome]();
+    const isDone = (): boolean => stop.signal.aborted || (limit >= 0 && acknowledged >= limit);
+    while (!isDone()) {
+      let records = await consumer.acquire({ max: Number.MAX_SAFE_INTEGER });
+      for (let renewals = 0; records.length > 0 && !isDone(); renewals++) {
+        report(records);
+        records = await acknowledge(records, renewals);
       }
+    }
   } catch (error) {
     // Kafka's tool logs the error and exits with 0.
     stderr.write(`${errorText(error)}\n`);
   } finally {
-    report();
     await consumer.close();
     print('shutdown_complete');
   }
 
   return stop.exitCode;
+}
+
+function summarize(records: readonly TextRecord[]) {
+  return [...Map.groupBy(records, ({ partition }) => partition)].map(([partition, those]) => {
+    const offsets = those.map(({ offset }) => offset).sort((a, b) => a - b);
+    return { topic: those[0]!.topic, partition, count: those.length, offsets };
+  });
 }

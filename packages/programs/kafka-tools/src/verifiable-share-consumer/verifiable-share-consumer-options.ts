@@ -12,7 +12,7 @@ export const options = {
   },
   'ack-pattern': {
     value: 'TYPES',
-    help: 'A cycle of accept, release, reject and renew, such as accept,reject. The offset of a record selects its type. The client renews locks itself, so renew selects the next type. Needs the mode sync or async.',
+    help: 'A cycle of accept, release, reject and renew, such as accept,reject. The offset of a record selects its type. After a renew, the record is reported again and gets the next type. Needs the mode sync or async.',
   },
   'offset-reset-strategy': {
     value: 'STRATEGY',

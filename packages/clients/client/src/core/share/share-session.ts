@@ -127,6 +127,11 @@ export class ShareSession {
     return this.#isBusy;
   }
 
+  /** False once the broker has turned out to be too old to extend locks. */
+  get canRenew(): boolean {
+    return this.#canRenew;
+  }
+
   /** When the next request may be sent. */
   get readyAtMs(): number {
     return this.#isBusy ? Number.POSITIVE_INFINITY : this.#retryAtMs;
