@@ -128,6 +128,7 @@ export const kipTable: readonly KipRow[] = [
   [899, 'Clients go back to the bootstrap servers', 'served', ''],
   [900, 'SCRAM users in kafka-storage.sh', 'served', ''],
   [903, 'Stale brokers do not rejoin the ISR', 'served', ''],
+  [909, 'Timeout for resolving the bootstrap servers', 'served', 'by default, each call retries until its own timeout'],
   [919, 'Admin calls to controllers', 'served', ''],
   [932, 'Share groups', 'served', ''],
   [

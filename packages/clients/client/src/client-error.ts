@@ -38,6 +38,7 @@ export class ClientError extends KafkaError {
 const ADVICE: Readonly<Record<string, string>> = {
   REFUSED: 'nothing listens at this address: check the host and port',
   CONNECT: 'check the address and the network',
+  BOOTSTRAP_UNRESOLVED: 'check the names and the DNS, or raise bootstrap.resolve.timeout.ms',
   DISCONNECTED: 'if every connection ends like this, the listener may expect TLS or SASL',
   BAD_RESPONSE: 'this port may not belong to Kafka, or may expect TLS',
   AUTHENTICATION: 'check the credentials and certificates',

@@ -48,6 +48,39 @@ test('every client says that nothing listens at an address', async () => {
     assert.match(message, /127.0.0.1:1: .*ECONNREFUSED.* \(nothing listens at this address: check/);
 });
 
+/** No name resolves, except `known`, which refuses connections. */
+const withoutDns: KafkaOptions['dialer'] = {
+  dial({ host }, events) {
+    const cause = Object.assign(new Error('ENOTFOUND'), { syscall: host === 'known' ? 'connect' : 'getaddrinfo' });
+    queueMicrotask(() => events.onClosed(cause.message, host === 'known', false, cause));
+    return { write() {}, close() {} };
+  },
+};
+
+test('every client gives up after bootstrap.resolve.timeout.ms if no name resolves', async () => {
+  const hour = 3_600_000;
+  const properties = { 'bootstrap.servers': 'a:1,b:1', 'bootstrap.resolve.timeout.ms': 200 };
+  const kafka = Kafka.fromProperties(properties, { dialer: withoutDns });
+  await using producer = kafka.producer({ maxBlockMs: hour, deliveryTimeoutMs: hour });
+  await using member = kafka.consumer({ groupId: 'g', topics: 't', defaultApiTimeoutMs: hour });
+  await using worker = kafka.shareConsumer({ groupId: 's', topics: 't' });
+  await using admin = kafka.admin({ defaultApiTimeoutMs: hour });
+  const calls = [producer.send({ topic: 't', value: 'v' }), take(member, 1), take(worker, 1), admin.listTopics()];
+  await Promise.all(calls.map((call) => assert.rejects(call, { code: 'BOOTSTRAP_UNRESOLVED', retriable: false })));
+});
+
+test('a call keeps retrying before bootstrap.resolve.timeout.ms, without it, and if one name resolves', async () => {
+  const cases = [
+    ['a:1', 3_600_000],
+    ['a:1', undefined],
+    ['a:1,known:1', 0],
+  ] as const;
+  for (const [bootstrapServers, bootstrapResolveTimeoutMs] of cases) {
+    await using admin = new Kafka({ bootstrapServers, bootstrapResolveTimeoutMs, dialer: withoutDns }).admin();
+    await assert.rejects(admin.listTopics({ timeoutMs: 200 }), { retriable: true });
+  }
+});
+
 testOnBoth('every client says that a port may not use TLS', async (broker) => {
   for (const message of await messagesOf({ bootstrapServers: broker.bootstrapServers, tls: true }))
     assert.match(message, /the listener may not use TLS/);

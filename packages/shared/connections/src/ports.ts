@@ -31,8 +31,9 @@ export interface SocketEvents {
    * - `isRefused` is true only if the remote machine refused the connection because nothing listens there. Resets,
    *   unknown names and timeouts do not count.
    * - `isUntrusted` is true if one side does not trust the other's certificate.
+   * - `cause` is the socket's error, if there was one.
    */
-  onClosed(reason: string, isRefused?: boolean, isUntrusted?: boolean): void;
+  onClosed(reason: string, isRefused?: boolean, isUntrusted?: boolean, cause?: Error): void;
 }
 
 /** A stream of bytes in both directions. */

@@ -100,6 +100,7 @@ export function openContext(
     maxIdleMs: settings.connectionsMaxIdleMs,
     rebootstrapAfterMs:
       settings.metadataRecoveryStrategy === 'none' ? undefined : settings.metadataRecoveryRebootstrapTriggerMs,
+    resolveTimeoutMs: settings.bootstrapResolveTimeoutMs,
     checksCluster: settings.clusterCheck,
     requestTimeoutMs: settings.requestTimeoutMs,
     retry: { initialMs: settings.retryBackoffMs, maxMs: settings.retryBackoffMaxMs },

@@ -27,6 +27,11 @@ export const connectionSettings = {
   connectionsMaxIdleMs: integer('connections.max.idle.ms', 540_000),
   /** Metadata is requested again after this time, so that new partitions are found even without errors. */
   metadataMaxAgeMs: integer('metadata.max.age.ms', 300_000),
+  /**
+   * How long a new client waits until a name in `bootstrapServers` resolves. Then its calls fail at once with
+   * BOOTSTRAP_UNRESOLVED, as long as none resolves. By default, each call retries until its own timeout.
+   */
+  bootstrapResolveTimeoutMs: integer('bootstrap.resolve.timeout.ms', undefined, 0, Number.MAX_SAFE_INTEGER),
   /** What to do when no known broker can be reached: connect to the bootstrap servers again, or keep trying. */
   metadataRecoveryStrategy: choice('metadata.recovery.strategy', 'rebootstrap', ['rebootstrap', 'none']),
   /**

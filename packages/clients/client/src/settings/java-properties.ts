@@ -24,8 +24,6 @@ const JAVA_ONLY = new Set([
   'auto.include.jmx.reporter',
   'security.providers',
   'share.acknowledgement.mode',
-  // Java's constructors resolve the bootstrap servers. Our clients do that for each attempt, until a call times out.
-  'bootstrap.resolve.timeout.ms',
   // Our batches always grow on demand.
   'buffer.memory.allocation.strategy',
   'send.buffer.bytes',

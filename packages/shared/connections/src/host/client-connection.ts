@@ -185,8 +185,8 @@ export class ClientConnection {
       onFilled: (length) => {
         if (this.#failure === undefined) this.#assembler.fill(length);
       },
-      onClosed: (reason, isRefused, isUntrusted) =>
-        this.#fail(isUntrusted === true ? 'AUTHENTICATION' : this.#codeOfEnd(isRefused), reason),
+      onClosed: (reason, isRefused, isUntrusted, cause) =>
+        this.#fail(isUntrusted === true ? 'AUTHENTICATION' : this.#codeOfEnd(isRefused), reason, cause),
     });
   }
 

@@ -29,6 +29,7 @@ import {
 import { ClusterMetadata, type PartitionLeader } from '../core/cluster-metadata.ts';
 import { hasErrorCode } from '../core/error-codes.ts';
 import { FinalizedFeatures } from '../core/finalized-features.ts';
+import { ResolveDeadline } from '../core/resolve-deadline.ts';
 import type { Address, NodeIdentity } from '../ports.ts';
 import { Attempts } from './attempts.ts';
 import { type Bootstrap, BootstrapServers, type SeenBrokers } from './bootstrap-servers.ts';
@@ -58,6 +59,8 @@ export interface ClusterClientSettings extends ChannelSettings {
    * `rebootstrapAfterMs`.
    */
   readonly checksCluster: boolean;
+  /** How long to wait until a bootstrap server's name resolves (`bootstrap.resolve.timeout.ms`). Default: forever. */
+  readonly resolveTimeoutMs?: number | undefined;
 }
 
 /** Omitted settings have the defaults of Kafka's own clients. */
@@ -95,6 +98,7 @@ export class ClusterClient {
   readonly metadata: ClusterMetadata = new ClusterMetadata();
   readonly settings: ClusterClientSettings;
   readonly #bootstrap: BootstrapServers;
+  readonly #resolveDeadline: ResolveDeadline | undefined;
   readonly #seen: SeenBrokers;
   /** `lookForBrokers` sends no request before this time. */
   #seenUntilMs = Number.NEGATIVE_INFINITY;
@@ -128,6 +132,8 @@ export class ClusterClient {
     this.createsTopics = this.settings.createsTopics;
     this.#seen = seen;
     this.#bootstrap = new BootstrapServers(bootstrap, seen, this.settings);
+    const { resolveTimeoutMs } = this.settings;
+    this.#resolveDeadline = resolveTimeoutMs === undefined ? undefined : new ResolveDeadline(resolveTimeoutMs);
     this.#updatedAtMs = this.settings.clock.monotonicMs();
     const addressOf = (nodeId: number): Address | undefined => this.metadata.addressOf(nodeId);
     const expectedNode = (nodeId: number) => this.#identityOf(this.metadata.clusterId, nodeId);
@@ -188,6 +194,7 @@ export class ClusterClient {
    * changes, because a broker that is cut off from the cluster may return outdated responses.
    *
    * @throws the same errors as `NodeChannel.send`.
+   * @throws TransportError BOOTSTRAP_UNRESOLVED after `resolveTimeoutMs`.
    */
   async sendToAny<Request, Response>(
     api: Api<Request, Response>,
@@ -196,17 +203,21 @@ export class ClusterClient {
   ): Promise<Response> {
     const lookingUp = this.#bootstrap.lookUp();
     if (lookingUp !== undefined) await lookingUp;
-    let failure: unknown;
+    const { clock } = this.settings;
+    const startMs = clock.monotonicMs();
+    let failure: TransportError | undefined;
 
     for (const channel of this.#candidates(api.forwardable)) {
       this.#used.add(channel);
       try {
         const response = await channel.send(api, request, timeoutMs);
+        this.#resolveDeadline?.onAttempt(channel, undefined, startMs);
         if (this.#bootstrap.includes(channel) && hasErrorCode(api, response, isRetriable))
           this.#bootstrap.moveToEnd(channel);
         if (api.key === metadataApi.key) this.#onBrokers(channel, response as MetadataResponse);
         return response;
       } catch (error) {
+        this.#resolveDeadline?.onAttempt(channel, error, startMs);
         if (error instanceof TransportError && error.code === 'TIMEOUT') this.#bootstrap.moveToEnd(channel);
         if (!isUnreachable(error)) throw error;
         failure = error;
@@ -214,7 +225,9 @@ export class ClusterClient {
     }
 
     this.#bootstrap.onUnreachable();
-    throw failure ?? new StateError('the client is closed');
+    if (failure === undefined) throw new StateError('the client is closed');
+    this.#resolveDeadline?.check(this.#bootstrap.channels(), failure, clock.monotonicMs());
+    throw failure;
   }
 
   /**

@@ -38,6 +38,7 @@ export function wrapSocket(
   let failure = 'the other side closed the connection';
   let isRefused = false;
   let isUntrusted = false;
+  let cause: Error | undefined;
   let isOpen = false;
   socket.setNoDelay(true);
   socket.setKeepAlive(true);
@@ -51,6 +52,7 @@ export function wrapSocket(
     // error code.
     const isHandshake = openEvent === 'secureConnect' && !isOpen && isReset(error);
     failure = isHandshake ? 'closed during the TLS handshake: the listener may not use TLS' : describeError(error);
+    cause = error;
     isRefused = isConnectionRefused(error);
     // With TLS 1.3, a server refuses a certificate after the handshake, but before its first response.
     isUntrusted = openEvent === 'secureConnect' && isTlsFailure(error) && socket.bytesRead === 0;
@@ -58,7 +60,7 @@ export function wrapSocket(
     socket.destroy();
   });
   socket.on('end', () => socket.destroy());
-  socket.on('close', () => events.onClosed(failure, isRefused, isUntrusted));
+  socket.on('close', () => events.onClosed(failure, isRefused, isUntrusted, cause));
 
   return {
     write(chunks, onWritten) {
