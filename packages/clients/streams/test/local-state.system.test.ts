@@ -65,6 +65,22 @@ for (const groupProtocol of ['streams', 'classic'] as const) {
   });
 }
 
+test('reports its offsets, so that an empty streams group assigns the tasks by what is on each disk', async (t) => {
+  const { scene, members, start } = await threeMembers(t, { leaveGroup: 'always' });
+  await Promise.all(members.map(({ streams }) => streams.close()));
+  await scene.admin.alterConfigs({ type: 'GROUP', name: 'app', set: { 'streams.initial.rebalance.delay.ms': 3000 } });
+  const again = await Promise.all([...'cab'].map((disk) => start(disk)));
+  for (const member of again) await member.running(2);
+  assert.deepEqual(restoredBy(again), [0, 0, 0]);
+
+  await eventually(async () => {
+    const described = (await scene.admin.describeStreamsGroups('app')).members;
+    const ends = described.flatMap(({ taskEndOffsets }) => taskEndOffsets);
+    assert.equal(ends.length, 6);
+    assert.ok(ends.reduce((sum, { offset }) => sum + offset, 0) >= 60);
+  });
+});
+
 test('does not wait for the closed members of a streams group that have been replaced', async (t) => {
   const { scene, members, start } = await threeMembers(t, {});
   await scene.admin.alterConfigs({ type: 'GROUP', name: 'app', set: { 'streams.session.timeout.ms': 60_000 } });

@@ -14,6 +14,7 @@ import { type DescribeGroupsResponse, describeGroupsApi, isRetriable } from '@sk
 import type { AssignedTask } from '../core/runtime/assignment.ts';
 import { ClassicMember, type ClassicPorts } from '../core/runtime/classic-member.ts';
 import type { Departure, GroupCall, GroupMember, MemberDescription } from '../core/runtime/group-member.ts';
+import type { TaskProgress } from '../core/runtime/offset-reports.ts';
 import { StreamsMember } from '../core/runtime/streams-member.ts';
 import type { Plan } from '../core/topology/plan.ts';
 import type { StreamsConfig } from './streams-options.ts';
@@ -27,6 +28,7 @@ interface SessionDependencies extends Pick<ClassicPorts, 'localStates'> {
   /** The timeout for the coordinator's first response, and for each offset fetch and commit. */
   readonly timeoutMs: number;
   readonly telemetry: StreamsTelemetry;
+  readonly taskProgress: () => readonly TaskProgress[] | undefined;
   /** Called when the member's assignment or state may have changed. */
   readonly onChanged: () => void;
   readonly fail: (error: unknown) => void;
@@ -55,7 +57,7 @@ export class GroupSession {
   #hasAnnounced = false;
 
   constructor(description: MemberDescription, dependencies: SessionDependencies) {
-    const { plan, config, context, timeoutMs, telemetry, localStates } = dependencies;
+    const { plan, config, context, timeoutMs, telemetry, localStates, taskProgress } = dependencies;
     this.#dependencies = dependencies;
     this.#coordinator = new CoordinatorChannel(context.cluster, CoordinatorType.GROUP, description.groupId);
     this.#backoff = new ExponentialBackoff(context.cluster.settings.retry, context.random);
@@ -76,6 +78,7 @@ export class GroupSession {
     this.#members = {
       streams: new StreamsMember(description, ports, {
         isStateful: this.#isStateful,
+        taskProgress,
         topologyDescription: config.topologyDescriptionPush ? plan.description : undefined,
       }),
       classic: new ClassicMember(description, { ...config, incarnation, statefulSubtopologies }, ports),

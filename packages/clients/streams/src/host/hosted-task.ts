@@ -64,8 +64,7 @@ export class HostedTask {
   /** Whether the task is running, or is a standby within `acceptableRecoveryLag` of the ends of its changelogs. */
   get isCaughtUp(): boolean {
     if (this.id.role === 'active' || this.state === undefined) return this.run !== undefined;
-    const lag = this.state.logged.reduce((sum, store) => sum + (store.lag ?? Number.POSITIVE_INFINITY), 0);
-    return lag <= this.#dependencies.config.acceptableRecoveryLag;
+    return this.state.lag <= this.#dependencies.config.acceptableRecoveryLag;
   }
 
   /**

@@ -199,6 +199,7 @@ export class Member {
       timeoutMs,
       telemetry,
       localStates,
+      taskProgress: () => (this.#hasScanned() ? stateManager.progress : undefined),
       onChanged,
       fail,
     });
@@ -208,8 +209,8 @@ export class Member {
     return { ...shared, checks, copartitions, stateManager, changelogReader, wake, interrupt, fail };
   }
 
-  /** See `ClassicPorts.localStates`. The first call starts reading the disk, which a streams group has no use for. */
-  #localStates(): LocalState[] | undefined {
+  /** Whether the states that earlier processes have left are known. The first call starts reading the disk. */
+  #hasScanned(): boolean {
     const { stateManager, plan, group, fail } = this.dependencies;
     if (this.#scan === 'needed') {
       this.#scan = 'running';
@@ -218,8 +219,13 @@ export class Member {
         group.wake();
       }, fail);
     }
-    if (this.#scan !== 'done') return undefined;
+    return this.#scan === 'done';
+  }
 
+  /** See `ClassicPorts.localStates`. */
+  #localStates(): LocalState[] | undefined {
+    if (!this.#hasScanned()) return undefined;
+    const { stateManager } = this.dependencies;
     const caughtUp = new Set([...this.loop.tasks.values()].filter((task) => task.isCaughtUp).map(({ name }) => name));
     return [...stateManager.offsets].map(([task, offset]) => ({ task, offset, isCaughtUp: caughtUp.has(task) }));
   }

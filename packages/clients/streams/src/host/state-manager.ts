@@ -4,6 +4,7 @@
  */
 import { type Clock, type Random, randomUuid, type Timer } from '@skarab/base';
 import { parseTaskName } from '../core/runtime/assignment.ts';
+import type { TaskProgress } from '../core/runtime/offset-reports.ts';
 import { StateCache } from '../core/runtime/state-cache.ts';
 import type { Plan, StorePlan } from '../core/topology/plan.ts';
 import { CorruptedStateError, type Engine } from '../engines/engine.ts';
@@ -50,6 +51,17 @@ export class StateManager {
   get offsets(): Map<string, number> {
     const open = [...this.#states].map(({ name, offset }) => [name, offset] as const);
     return new Map([...this.#closedOffsets, ...open].filter(([name]) => TASK_NAME.test(name)));
+  }
+
+  /** The `offsets`, with the ends of the changelogs of the open tasks. Tasks without changelogs are left out. */
+  get progress(): TaskProgress[] {
+    const open = new Map([...this.#states].map((state) => [state.name, state]));
+    return [...this.offsets].flatMap(([task, offset]) => {
+      const state = open.get(task);
+      if (state === undefined ? offset === 0 : state.logged.length === 0) return [];
+      const endOffset = offset + (state?.lag ?? Number.POSITIVE_INFINITY);
+      return { task, offset, endOffset: Number.isFinite(endOffset) ? endOffset : undefined };
+    });
   }
 
   /**

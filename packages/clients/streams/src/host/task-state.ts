@@ -92,6 +92,11 @@ export class TaskState {
     return all.reduce((sum, { offset }) => sum + offset, 0);
   }
 
+  /** How many offsets of their changelogs the stores lack. Infinity if that is not known for all of them. */
+  get lag(): number {
+    return this.logged.reduce((sum, store) => sum + (store.lag ?? Number.POSITIVE_INFINITY), 0);
+  }
+
   get unwrittenBytes(): number {
     let size = 0;
     for (const { bytes } of this.stores.values()) size += bytes.unwrittenBytes;

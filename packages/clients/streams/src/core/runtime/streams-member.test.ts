@@ -8,6 +8,7 @@ import {
   type StreamsGroupHeartbeatRequest,
   type StreamsGroupHeartbeatResponse,
 } from '@skarab/protocol';
+import type { TaskProgress } from './offset-reports.ts';
 import { StreamsMember } from './streams-member.ts';
 
 const tasks = (...partitions: number[]) => ({
@@ -19,6 +20,7 @@ const tasks = (...partitions: number[]) => ({
 /** Returns a member that has got task 0 in epoch 1, and a function that responds to its next heartbeat. */
 function joined(instanceId: string | null = null) {
   const warnings: string[] = [];
+  const progress: TaskProgress[] = [];
   const description = {
     groupId: 'app',
     memberId: 'me',
@@ -34,7 +36,7 @@ function joined(instanceId: string | null = null) {
   const member = new StreamsMember(
     description,
     { backoff, forgetCoordinator() {}, onWaiting() {}, onOtherProtocol() {}, onWarning: (code) => warnings.push(code) },
-    { isStateful: false, topologyDescription: { subtopologies: [], globalStores: [] } },
+    { isStateful: false, taskProgress: () => progress, topologyDescription: { subtopologies: [], globalStores: [] } },
   );
   let nowMs = 0;
 
@@ -49,7 +51,7 @@ function joined(instanceId: string | null = null) {
     return call.request as StreamsGroupHeartbeatRequest;
   };
   heartbeat(tasks(0));
-  return { member, next, heartbeat, warnings };
+  return { member, next, heartbeat, warnings, progress };
 }
 
 test('reports a task as owned from its assignment until the host has given it up', () => {
@@ -119,4 +121,26 @@ test('a description that the coordinator refuses is only a warning', () => {
   heartbeat({ topologyDescriptionRequired: true });
   next().onResponse({ errorCode: ErrorCode.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED, errorMessage: null }, 0);
   assert.deepEqual([heartbeat().memberEpoch, member.error, warnings], [1, undefined, ['DESCRIPTION_NOT_STORED']]);
+});
+
+test('reports task offsets at the interval of the coordinator, for other tasks, and to a new coordinator', () => {
+  const { heartbeat, progress } = joined();
+  const reported = (errorCode: ErrorCode = ErrorCode.NONE) => {
+    const { taskOffsets, taskEndOffsets } = heartbeat({ errorCode, taskOffsetIntervalMs: 3000 });
+    return [taskOffsets, taskEndOffsets].map((list) => list?.map(({ offset }) => offset).join()).join('/');
+  };
+  progress[0] = { task: '0_0', offset: 5, endOffset: undefined };
+  assert.deepEqual([reported(), reported(), reported()], ['/', '5/', '/'], 'only once an interval is set');
+  progress[0] = { task: '0_0', offset: 6, endOffset: 9 };
+  assert.deepEqual([reported(), reported(), reported(), reported()], ['6/9', '/', '/', '6/9']);
+  assert.deepEqual([reported(ErrorCode.NOT_COORDINATOR), reported()], ['/', '6/9']);
+});
+
+test('continues without task offsets if an older coordinator rejects them', () => {
+  const { member, heartbeat, progress } = joined();
+  progress[0] = { task: '0_0', offset: 5, endOffset: 5 };
+  heartbeat({ taskOffsetIntervalMs: 1 });
+  const rejection = { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: 'TaskOffsets are not supported yet.' };
+  assert.notEqual(heartbeat(rejection).taskOffsets, null);
+  assert.deepEqual([heartbeat().taskOffsets, heartbeat().taskOffsets, member.error], [null, null, undefined]);
 });

@@ -35,6 +35,7 @@ import {
   NO_STEP,
 } from './group-member.ts';
 import { GroupStatus } from './group-status.ts';
+import { OffsetReports, type TaskProgress } from './offset-reports.ts';
 
 const FIRST_PAUSE_MS = 100;
 const MAX_WAITING_PAUSE_MS = 500;
@@ -59,6 +60,8 @@ const STATIC_LEAVE_EPOCH = -2;
 
 interface StreamsMemberOptions {
   readonly isStateful: boolean;
+  /** Returns undefined until the disk has been read. The caller then calls `step`. */
+  readonly taskProgress: () => readonly TaskProgress[] | undefined;
   /** What to send when the coordinator asks for the topology's description. Undefined to send nothing. */
   readonly topologyDescription?: TopologyDescription | undefined;
 }
@@ -70,6 +73,8 @@ export class StreamsMember implements GroupMember {
   hasJoined = false;
   endpoints: readonly EndpointToPartitions[] = [];
   readonly #status: GroupStatus;
+  readonly #reports = new OffsetReports();
+  readonly #taskProgress: StreamsMemberOptions['taskProgress'];
   /** Undefined if the topology has no state, because members then simply leave. */
   readonly #closed: ClosedMembers | undefined;
   #closedCheckAtMs = Number.POSITIVE_INFINITY;
@@ -100,12 +105,13 @@ export class StreamsMember implements GroupMember {
   constructor(
     description: MemberDescription,
     ports: MemberPorts,
-    { isStateful, topologyDescription }: StreamsMemberOptions,
+    { isStateful, taskProgress, topologyDescription }: StreamsMemberOptions,
   ) {
     this.#instanceId = description.instanceId;
     this.#topologyDescription = topologyDescription;
     this.#description = description;
     this.#ports = ports;
+    this.#taskProgress = taskProgress;
     this.#status = new GroupStatus(description.groupId, ports);
     this.#closed = isStateful ? new ClosedMembers(description.memberId) : undefined;
     if (isStateful) this.#closedCheckAtMs = 0;
@@ -123,11 +129,13 @@ export class StreamsMember implements GroupMember {
     // A member that was removed joins again only after it has dropped its tasks, so that none of their work is
     // committed in the new epoch.
     if (this.#isBusy || this.isLost || this.error !== undefined) return NO_STEP;
+    if (this.#epoch === 0 && this.#taskProgress() === undefined) return NO_STEP;
     if (nowMs >= this.#closedCheckAtMs) this.#priorityCalls.push(this.#removeClosedMembers());
     if (nowMs < this.#heartbeatAtMs && this.#priorityCalls.length === 0)
       return { calls: [], wakeAtMs: Math.min(this.#heartbeatAtMs, this.#closedCheckAtMs) };
     this.#isBusy = true;
-    return { ...NO_STEP, calls: [{ to: 'coordinator', ...(this.#priorityCalls.shift() ?? this.#heartbeat()) }] };
+    const call = this.#priorityCalls.shift() ?? this.#heartbeat(this.#reports.take(this.#taskProgress() ?? [], nowMs));
+    return { ...NO_STEP, calls: [{ to: 'coordinator', ...call }] };
   }
 
   onRunning(tasks: readonly AssignedTask[]): void {
@@ -177,7 +185,9 @@ export class StreamsMember implements GroupMember {
     return this.#callWithoutResult(streamsGroupHeartbeatApi, newStreamsGroupHeartbeatRequest(fields));
   }
 
-  #heartbeat(): Call<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse> {
+  #heartbeat(
+    report?: Partial<StreamsGroupHeartbeatRequest>,
+  ): Call<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse> {
     const { groupId, memberId } = this.#description;
     const request = newStreamsGroupHeartbeatRequest({
       ...(this.#epoch === 0 ? this.#description : { groupId, memberId }),
@@ -185,6 +195,7 @@ export class StreamsMember implements GroupMember {
       // Report target tasks as owned even before they have started. Otherwise, the coordinator could give them to
       // another member in the meantime.
       ...toTaskLists([...this.#running, ...this.target]),
+      ...report,
       memberEpoch: this.#epoch,
       endpointInformationEpoch: this.#endpointEpoch,
     });
@@ -201,6 +212,10 @@ export class StreamsMember implements GroupMember {
     const isJoining = this.#epoch === 0;
     this.#isBusy = false;
     if (isCoordinatorGone(errorCode)) this.#ports.forgetCoordinator();
+    if (errorCode !== ErrorCode.NONE) this.#reports.onFailure();
+    // The next heartbeat follows at once, without a report.
+    if (this.#reports.isRejectedBy(response)) return;
+
     const isRemoved = errorCode === ErrorCode.FENCED_MEMBER_EPOCH || errorCode === ErrorCode.UNKNOWN_MEMBER_ID;
     if (errorCode === ErrorCode.NONE) this.#onAccepted(response, nowMs);
     else if (isRemoved || (errorCode === ErrorCode.GROUP_ID_NOT_FOUND && !isJoining)) this.#onRemoved();
@@ -239,6 +254,7 @@ export class StreamsMember implements GroupMember {
     if (memberEpoch !== this.#epoch && this.#closed !== undefined) this.#closedCheckAtMs = nowMs + CLOSED_CHECK_MS;
     this.#failures = 0;
     this.#status.onAccepted();
+    this.#reports.onAccepted(response.taskOffsetIntervalMs);
     this.#epoch = memberEpoch;
     this.#endpointEpoch = response.endpointInformationEpoch;
     this.endpoints = partitionsByUserEndpoint ?? this.endpoints;
@@ -282,6 +298,7 @@ export class StreamsMember implements GroupMember {
     this.#heartbeatAtMs = nowMs + this.#ports.backoff.delayMs(this.#failures++);
     this.#checksAtMs = [nowMs, nowMs + SECOND_CHECK_MS];
     this.#endpointEpoch = -1;
+    this.#reports.onFailure();
     this.#status.onFailure(error);
   }
 
