@@ -164,9 +164,18 @@ test('a share group links to its DLQ, whose letters are sent back only if they h
     await consumer.settle((await consumer.acquire())[0]!, 'reject');
     await until(async () => (await recordsOf('jobs-dlq', true)).length > index);
   }
-  await visitor.until<GroupDetails>('groups/workers', ({ deadLetterTopic }) =>
-    assert.equal(deadLetterTopic, 'jobs-dlq'),
+  await visitor.until<GroupDetails>('groups/workers', ({ deadLetterTopic, deadLetterWarning }) =>
+    assert.deepEqual([deadLetterTopic, deadLetterWarning], ['jobs-dlq', undefined]),
   );
+  for (const [topic, warning] of [
+    ['jobs', /dropped.*group.enable=true/],
+    ['nowhere', /dropped.*does not exist/],
+  ] as const) {
+    await admin.alterConfigs({ type: 'GROUP', name: 'workers', set: { 'errors.deadletterqueue.topic.name': topic } });
+    await visitor.until<GroupDetails>('groups/workers', ({ deadLetterWarning = '' }) =>
+      assert.match(deadLetterWarning, warning),
+    );
+  }
 
   const { headers } = (await recordsOf('jobs-dlq', true))[1]!;
   const message = 'Offset rejected by client.';

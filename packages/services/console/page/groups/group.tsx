@@ -165,6 +165,7 @@ export function Group({ name }: { readonly name: string }) {
               }}
             />
             <HiddenTopicsNote />
+            {group.deadLetterWarning && <p class="warning-text">{group.deadLetterWarning}</p>}
             {group.unknownReason && <p class="warning-text">The lag is not fully known: {group.unknownReason}</p>}
             {group.lostCount !== undefined && (
               <p class="warning-text">

@@ -77,6 +77,8 @@ export interface GroupDetails extends GroupRow {
   readonly rateHistory: Series;
   /** The DLQ of a share group. It is null if the group's configuration cannot be read. */
   readonly deadLetterTopic?: string | null | undefined;
+  /** Why the DLQ drops or delays failed records, or that this is unknown. */
+  readonly deadLetterWarning?: string | undefined;
   readonly members: readonly GroupMember[];
   readonly offsets: readonly GroupOffset[];
   /** The assignor of a streams group, if its brokers report it. */

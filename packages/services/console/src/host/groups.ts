@@ -80,17 +80,6 @@ export async function readStartsAtEnd(
   return ({ groupId }) => ifKnown(found(groupId))?.configs[0]?.value === 'latest';
 }
 
-/** Resolves with the DLQ of a share group, with undefined if it has none, and with null if that is unknown. */
-export async function readDeadLetterTopic(
-  { admin }: ClusterView,
-  group: GroupListing,
-): Promise<string | null | undefined> {
-  if (kindOf(group) !== 'share') return undefined;
-  const query = { type: 'GROUP' as const, name: group.groupId, configs: ['errors.deadletterqueue.topic.name'] };
-  const found = ifKnown((await readEach(admin.describeConfigs([query]), ({ name }) => name))(group.groupId));
-  return found === undefined ? null : found.configs[0]?.value || undefined;
-}
-
 function memberOf(
   { memberId, clientId, host }: DescribedMember,
   partitions: readonly TopicPartition[] = [],

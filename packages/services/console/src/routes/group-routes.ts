@@ -17,8 +17,9 @@ import { ifKnown, Unknown } from '../core/reading.ts';
 import { CURSOR, parseCursor } from '../core/record-page.ts';
 import { type ClusterView, onlinePartitions } from '../host/cluster-view.ts';
 import { ConsoleError } from '../host/console-error.ts';
-import { type Commit, kindOf, readCommits, readDeadLetterTopic, readDescriptions } from '../host/groups.ts';
+import { type Commit, kindOf, readCommits, readDescriptions } from '../host/groups.ts';
 import { type GroupFacts, readGroups, readLogs, topicsOf, trackGroups } from '../host/lag.ts';
+import { readShareQueue } from '../host/share-queue.ts';
 import { allGroups, survey } from '../host/survey.ts';
 import { readTopology } from '../host/topology.ts';
 import { type Api, type RequestContext, typed } from './api.ts';
@@ -257,7 +258,7 @@ export function groupRoutes({ route }: Api): Route[] {
         ...row,
         coordinator: coordinator?.nodeId,
         rateHistory: history.consumptionOf(row.groupId),
-        deadLetterTopic: await readDeadLetterTopic(context.view, facts.listing),
+        ...(await readShareQueue(context.view, facts.listing, coordinator?.nodeId)),
         members: members.map(({ partitions: _, ...member }) => member),
         offsets,
         assignor: row.kind === 'streams' ? (ifKnown(facts.description)?.assignor ?? undefined) : undefined,
