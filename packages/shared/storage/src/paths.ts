@@ -14,3 +14,10 @@ export function parentOf(path: string): string {
 export function isWithin(path: string, directory: string): boolean {
   return path.startsWith(directory) && (path.length === directory.length || path[directory.length] === '/');
 }
+
+/** Returns the first part of a path below the directory `root`; '' for `root` itself. */
+export function topEntryOf(path: string, root: string): string {
+  const start = root.length + 1;
+  const end = path.indexOf('/', start);
+  return end < 0 ? path.slice(start) : path.slice(start, end);
+}

@@ -53,6 +53,11 @@ export interface StorageFile {
   relocate(path: string): void;
   /** Removes the file if it exists. A retained descriptor stays readable. */
   delete(): void;
+  /**
+   * Opens the descriptor without blocking the event loop, so that the next call does not have to. It never rejects: if
+   * the file cannot be opened, the next call finds that out. Only a file that has a descriptor has this method.
+   */
+  openAhead?(): Promise<void>;
   /** Keeps the descriptor open until `release`; the bytes stay readable even if the file is deleted. */
   retain(): void;
   release(): void;
@@ -82,6 +87,19 @@ export interface Storage {
    * @throws StorageError
    */
   whenWritten?(path: string): Promise<void> | undefined;
+  /**
+   * Calls `run`, whose changes are applied later and without blocking the event loop. They must all lie in `directory`,
+   * which must exist. Callers see them at once, and further changes in `directory` are applied after them. If one of
+   * them fails, `whenWritten` rejects. Use `deferring` to call this method on any storage.
+   */
+  defer?<Result>(directory: string, run: () => Result): Result;
+  /**
+   * Resolves once the changes that `defer` has put off in `directory` are applied. Returns undefined if there are none,
+   * or if this storage puts off all changes.
+   *
+   * @throws StorageError
+   */
+  whenCaughtUp?(directory: string): Promise<void> | undefined;
   /**
    * Returns the pending changes of the directory that contains `path`. Only a storage that applies changes later has
    * this method.
@@ -137,4 +155,9 @@ export interface Storage {
   lock(directory: string, name: string): (() => void) | null;
   /** Closes all descriptors of files that are not retained. */
   close(): void;
+}
+
+/** Calls `run` within `storage.defer`, or directly if the storage has no such method. */
+export function deferring<Result>(storage: Storage, directory: string, run: () => Result): Result {
+  return storage.defer === undefined ? run() : storage.defer(directory, run);
 }

@@ -147,20 +147,22 @@ export class SimNode {
     }, fail);
   }
 
-  /** Opens the storage. As in a real node with several log directories, each directory gets its own writer. */
+  /**
+   * Opens the storage. As in a real node, each directory gets a writer, which has only deferred changes if it is the
+   * only one.
+   */
   #openStorage(clock: ProcessClock): Storage {
     const latencyMs = (): number => this.#diskRandom.next() * this.disk.maxLatencyMs;
     const isThrottling = (): boolean => this.disk.maxLatencyMs > MAX_NORMAL_LATENCY_MS;
     const disk = new SlowStorage(this.storage.openForProcess(), clock, latencyMs, isThrottling);
     const { logDirs, metadataLogDir } = this.config;
     const directories = [...new Set([metadataLogDir, ...logDirs])];
-    if (directories.length === 1) return disk;
     const newWriter = (directory: string): SlowWriter => {
       const hangMs = (): number =>
         this.hang?.directory === directory ? this.hang.untilMs - this.#options.network.clock.monotonicMs() : 0;
       return new SlowWriter(disk, clock, () => Math.max(hangMs(), latencyMs() * WRITE_SHARE));
     };
-    return new WriteBehindStorage({ disk, directories, newWriter, clock });
+    return new WriteBehindStorage({ disk, directories, newWriter, writesThrough: directories.length === 1, clock });
   }
 
   /** Shuts the process down cleanly; resolves once it has ended. */

@@ -1,5 +1,5 @@
 /**
- * Simulates the writer that each log directory has when a node has several of them. Changes reach the disk one by one,
+ * Simulates the writer that each log directory has. Changes reach the disk one by one,
  * so the node can be killed between any two changes.
  */
 import { type Clock, sleep } from '@skarab/base';

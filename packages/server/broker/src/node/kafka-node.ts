@@ -21,7 +21,7 @@ import { type BrokerConfig, type ConfigProviderFactory, checkRestrictions, Dynam
 import { type Dialer, tcpDialer } from '@skarab/connections';
 import type { MetadataNode } from '@skarab/metadata';
 import type { ListenerOptions, ServerListener } from '@skarab/network';
-import { DiskStorage, type Storage, separateDisks } from '@skarab/storage';
+import { type Storage, separateDisks, singleDisk } from '@skarab/storage';
 import { MetricsRegistry } from '@skarab/telemetry';
 import type { TraceSettings } from '@skarab/telemetry/export';
 import type { RequestInterceptor } from '../dispatch/dispatcher.ts';
@@ -265,8 +265,8 @@ async function startComponents(
  */
 function openStorage({ processRoles, logDirs, metadataLogDir }: BrokerConfig, lifecycle: NodeLifecycle): Storage {
   const directories = [...new Set([metadataLogDir, ...logDirs])];
-  if (directories.length === 1 || !processRoles.has('broker')) return new DiskStorage();
-  const storage = separateDisks(directories);
+  const isSingle = directories.length === 1 || !processRoles.has('broker');
+  const storage = isSingle ? singleDisk(directories) : separateDisks(directories);
   lifecycle.onStop(() => storage.stop());
   return storage;
 }

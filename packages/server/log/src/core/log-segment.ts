@@ -413,5 +413,5 @@ export function maxSegmentMs(config: LogConfig): number {
 /** Deletes the files of a segment. Missing files are ignored. */
 export function deleteSegmentFiles(storage: Storage, directory: string, baseOffset: number, transition = ''): void {
   for (const suffix of [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX])
-    storage.delete(`${directory}/${segmentFileName(baseOffset, suffix, transition)}`);
+    storage.file(`${directory}/${segmentFileName(baseOffset, suffix, transition)}`).delete();
 }

@@ -1,11 +1,16 @@
 /**
  * Starts new segments and deletes old ones.
  *
+ * A roll writes, deletes and creates about ten files, and each of these calls can wait for a busy disk. So the storage
+ * defers them: the log has its new segment at once, and the disk gets the same changes in the same order a little
+ * later. Records become visible only after that, so a crash in between loses none that were acknowledged.
+ *
  * Files are deleted in two steps, so that running reads can finish. They are renamed to `.deleted` immediately, and
  * deleted after `file.delete.delay.ms`. If a crash leaves such files behind, they are deleted when the log is
  * loaded. Source: org.apache.kafka.storage.internals.log.LocalLog, UnifiedLog.
  */
 import { assert } from '@skarab/base';
+import { deferring } from '@skarab/storage';
 import { DELETED_SUFFIX } from './file-names.ts';
 import { deleteSegmentFiles, LogSegment, type SegmentOptions } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
@@ -38,6 +43,10 @@ export function segmentOf(state: LogState, baseOffset: number, found: Partial<Se
 
 /** Starts a new segment at the log end, or at `expectedNextOffset` if that is greater. */
 export function roll(state: LogState, expectedNextOffset = 0): LogSegment {
+  return deferring(state.environment.storage, state.directory, () => startSegment(state, expectedNextOffset));
+}
+
+function startSegment(state: LogState, expectedNextOffset: number): LogSegment {
   writeStaged(state);
   const { segments, producers, snapshots } = state;
   const baseOffset = Math.max(expectedNextOffset, state.writtenEndOffset);

@@ -3,6 +3,9 @@
  *
  * Once this writer has accepted a log, it writes all further batches of that log. It hands the log back when the disk
  * is fast again, or when few bytes are left to write.
+ *
+ * It also keeps the batches of a log whose roll the storage has not applied yet. Written at once, they would be queued
+ * behind the roll, and under steady load the storage would never catch up with that log.
  */
 
 import { ConcurrencyLimit, memoryShare, StorageError } from '@skarab/base';
@@ -29,7 +32,7 @@ const CROWD_MIN_BYTES = 32 * 1024;
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
 
 interface BackgroundWriterOwner extends Pick<LogEnvironment, 'storage' | 'isOnline' | 'onStorageError'> {
-  /** Called after each write, even if the batches were written synchronously in the meantime. */
+  /** Called after each write or roll, even if the batches were written synchronously in the meantime. */
   onWritten(log: PartitionLog): void;
   /** Called when this writer hands back a log that still has staged batches. The owner must write those batches. */
   onLeft(log: PartitionLog): void;
@@ -51,7 +54,7 @@ export class BackgroundWriter {
   accept(log: PartitionLog): boolean {
     const isKnown = this.#logs.has(log);
     const { sizeInBytes } = log.state.staged;
-    if (!isKnown && (sizeInBytes < this.#minBytes || !log.state.allowsBackgroundWrites)) return false;
+    if (!isKnown && !this.#isNeededBy(log)) return false;
     const othersBytes = this.#waitingBytes - (this.#logs.get(log) ?? 0);
     if (othersBytes + sizeInBytes > this.#maxWaitingBytes) {
       if (isKnown) this.#count(log, 0);
@@ -60,6 +63,13 @@ export class BackgroundWriter {
     this.#count(log, sizeInBytes);
     if (!isKnown) void this.#run(log);
     return true;
+  }
+
+  #isNeededBy({ state }: PartitionLog): boolean {
+    if (!state.allowsBackgroundWrites) return false;
+    return (
+      state.staged.sizeInBytes >= this.#minBytes || this.#owner.storage.whenCaughtUp?.(state.directory) !== undefined
+    );
   }
 
   /** A log is written in the background only if it has at least this many bytes staged. */
@@ -72,7 +82,10 @@ export class BackgroundWriter {
     const { storage, onLeft } = this.#owner;
     const { staged } = log.state;
     try {
-      while (this.#isWritable(log) && !staged.isEmpty && staged.sizeInBytes >= storage.blockingWriteBytes) {
+      while (this.#isWritable(log)) {
+        const caughtUp = storage.whenCaughtUp?.(log.directory);
+        if (caughtUp !== undefined) await this.#awaitRoll(log, caughtUp);
+        if (staged.isEmpty || staged.sizeInBytes < storage.blockingWriteBytes) break;
         await this.#limit.run(() => this.#write(log));
         this.#count(log, staged.sizeInBytes);
       }
@@ -85,6 +98,18 @@ export class BackgroundWriter {
 
   #isWritable({ state, logDir }: PartitionLog): boolean {
     return !state.isClosed && this.#owner.isOnline(logDir);
+  }
+
+  async #awaitRoll(log: PartitionLog, caughtUp: Promise<void>): Promise<void> {
+    try {
+      await caughtUp;
+    } catch (error) {
+      this.#owner.onStorageError(log.logDir, error as StorageError);
+    }
+    if (!this.#isWritable(log)) return;
+    // The roll has written the last batches of the previous segment.
+    this.#owner.onWritten(log);
+    await log.state.segments.active.log.openAhead?.();
   }
 
   async #write(log: PartitionLog): Promise<void> {

@@ -9,6 +9,7 @@
  * first. One write can also cover the changes of both the recovery and the following election.
  */
 import { ConcurrencyLimits, StorageError } from '@skarab/base';
+import { deferring } from '@skarab/storage';
 import { encodeEpochs } from '../core/checkpoint-text.ts';
 import { LEADER_EPOCH_CHECKPOINT } from '../core/file-names.ts';
 import type { LogEnvironment } from '../core/log-environment.ts';
@@ -61,6 +62,7 @@ export class EpochCheckpoints {
 
   async #write(log: PartitionLog): Promise<void> {
     const { state } = log;
+    const { storage } = this.#owner;
 
     try {
       while (this.#dirty.delete(log) && !state.isClosed) {
@@ -68,8 +70,8 @@ export class EpochCheckpoints {
         try {
           const path = `${directory}/${LEADER_EPOCH_CHECKPOINT}`;
           await this.#limits.of(log.logDir).run(async () => {
-            if (directory === state.directory)
-              await this.#owner.storage.replaceFileDurably(path, encodeEpochs(state.epochs.entries));
+            const replace = (): Promise<void> => storage.replaceFileDurably(path, encodeEpochs(state.epochs.entries));
+            if (directory === state.directory) await deferring(storage, directory, replace);
             else this.#dirty.add(log);
           });
         } catch (error) {

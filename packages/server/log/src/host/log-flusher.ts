@@ -10,7 +10,7 @@
  */
 
 import { ConcurrencyLimits, StorageError } from '@skarab/base';
-import type { StorageFile } from '@skarab/storage';
+import { deferring, type StorageFile } from '@skarab/storage';
 import type { LogEnvironment } from '../core/log-environment.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 import { completeAppend, completeFlush, type FlushPlan, planFlush } from '../core/writing.ts';
@@ -72,7 +72,7 @@ export class LogFlusher {
 
     try {
       this.#checkOnline(log);
-      const plan = state.isClosed ? null : planFlush(state);
+      const plan = state.isClosed ? null : this.#plan(log);
       await this.#epochs.settled(log);
       if (plan !== null) await this.#sync(log, plan);
 
@@ -92,6 +92,12 @@ export class LogFlusher {
       if (!state.isClosed) this.#owner.onStorageError(log.logDir, error);
       return error;
     }
+  }
+
+  /** After a roll, the plan's writes are deferred like those of the roll itself. They may be large. */
+  #plan({ state, directory }: PartitionLog): FlushPlan | null {
+    const plan = (): FlushPlan | null => planFlush(state);
+    return state.isDirectoryDirty ? deferring(this.#owner.storage, directory, plan) : plan();
   }
 
   #checkOnline({ logDir, state }: PartitionLog): void {

@@ -8,6 +8,7 @@
  * - Large amounts of data are written as soon as the current caller returns. The data is then still in the CPU cache,
  *   and the next request has not yet taken another buffer.
  * - While the disk is too slow for synchronous writes, large amounts are left to the `BackgroundWriter`.
+ * - While the storage has not applied a log's roll yet, the log's batches wait in the `BackgroundWriter` too.
  * - With several log directories, the storage itself writes in the background. Batches become visible when the storage
  *   has written them.
  * - If a write fails, its log directory goes offline. The other logs in that directory are skipped, and the logs in
@@ -101,7 +102,7 @@ export class LogWriter {
       this.#owner.flush(log, () => {});
       return;
     }
-    const written = state.waitsForStorage ? this.#owner.storage.whenWritten?.(log.logDir) : undefined;
+    const written = state.waitsForStorage ? this.#owner.storage.whenWritten?.(log.directory) : undefined;
     if (written !== undefined) void this.#publishAfter(written, log);
     else if (completeAppend(state, state.writtenEnd())) this.#owner.listener.onAppended(log);
   }

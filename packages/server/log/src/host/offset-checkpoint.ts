@@ -1,4 +1,4 @@
-import type { Storage } from '@skarab/storage';
+import { deferring, parentOf, type Storage } from '@skarab/storage';
 import { decodeOffsets, encodeOffsets, type PartitionOffset } from '../core/checkpoint-text.ts';
 
 export class OffsetCheckpoint {
@@ -51,7 +51,7 @@ export class OffsetCheckpoint {
         const bytes = encodeOffsets(offsets);
         if (this.#written !== null && Buffer.compare(bytes, this.#written) === 0) continue;
         this.#written = null;
-        await this.#storage.replaceFileDurably(this.path, bytes);
+        await deferring(this.#storage, parentOf(this.path), () => this.#storage.replaceFileDurably(this.path, bytes));
         this.#written = bytes;
       }
     } finally {

@@ -12,6 +12,7 @@ import {
   fstatSync,
   ftruncateSync,
   constants as modes,
+  open as openCallback,
   openSync,
   read as readCallback,
   readSync,
@@ -43,6 +44,10 @@ export class DiskFile implements StorageFile, DescriptorOwner {
   #retainCount = 0;
   /** True if `close` was called while the file was retained: the last release closes the descriptor. */
   #isClosing = false;
+  /** The running call of `openAhead`. It is reset when the path may no longer lead to this file. */
+  #opening: Promise<void> | undefined;
+  /** True if the descriptor was opened in the thread pool. `close` then closes it there too. */
+  #isOpenedAhead = false;
 
   constructor(path: string, cache: DescriptorCache, stalls: WriteStalls) {
     this.#path = path;
@@ -161,11 +166,26 @@ export class DiskFile implements StorageFile, DescriptorOwner {
     } catch (cause) {
       if (!isMissing(cause)) throw toStorageError('rename', this.#path, cause);
     }
-    this.#path = path;
+    this.relocate(path);
   }
 
   relocate(path: string): void {
+    if (path !== this.#path) this.#opening = undefined;
     this.#path = path;
+  }
+
+  async openAhead(): Promise<void> {
+    if (this.#fd >= 0) return;
+    const onOpened = (fd: number): void => {
+      if (this.#opening !== opening || this.#fd >= 0) closeCallback(fd, () => {});
+      else {
+        [this.#fd, this.#writeOpenError, this.#isOpenedAhead] = [fd, undefined, true];
+        this.#cache.add(this);
+      }
+    };
+    const opening: Promise<void> = openDescriptor(this.#path, modes.O_RDWR).then(onOpened, () => {});
+    this.#opening = opening;
+    await opening;
   }
 
   delete(): void {
@@ -188,8 +208,12 @@ export class DiskFile implements StorageFile, DescriptorOwner {
   }
 
   close(): void {
+    this.#opening = undefined;
     this.#isClosing = this.isRetained;
-    if (!this.isRetained) this.closeDescriptor();
+    if (this.isRetained) return;
+    // Windows cannot rename a directory until its files are closed.
+    if (this.#isOpenedAhead && process.platform !== 'win32') this.#closeInBackground();
+    else this.closeDescriptor();
   }
 
   closeDescriptor(): void {
@@ -228,6 +252,7 @@ export class DiskFile implements StorageFile, DescriptorOwner {
    */
   #open(isWriting: boolean): number {
     this.#writeOpenError = undefined;
+    this.#isOpenedAhead = false;
     try {
       return openSync(this.#path, modes.O_RDWR | (isWriting ? modes.O_CREAT : 0), fileModeOf(this.#path));
     } catch (error) {
@@ -266,7 +291,7 @@ function writeGathered(fd: number, chunks: readonly Uint8Array[], position: numb
 }
 
 /** Writes all chunks in the thread pool. After a short write, it continues with the remaining bytes. */
-async function writeGatheredAsync(fd: number, chunks: readonly Uint8Array[], position: number): Promise<number> {
+export async function writeGatheredAsync(fd: number, chunks: readonly Uint8Array[], position: number): Promise<number> {
   const total = sizeOf(chunks);
   let left = chunks;
   for (let done = 0; done < total; ) {
@@ -311,6 +336,8 @@ function readSome(fd: number, target: Uint8Array, position: number): Promise<num
     });
   });
 }
+
+export const openDescriptor: (path: string, flags: number) => Promise<number> = promisify(openCallback);
 
 /** Makes the data written to a descriptor durable. */
 export const syncDescriptor: (fd: number) => Promise<void> = promisify(fdatasync);

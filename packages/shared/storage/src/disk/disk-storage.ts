@@ -10,6 +10,7 @@ import {
   closeSync,
   fsync,
   mkdirSync,
+  constants as modes,
   openSync,
   readdirSync,
   readFileSync,
@@ -29,7 +30,7 @@ import type { DirectoryEntry, FileStatus, Storage, StorageFile } from '../ports.
 import { cpuWaitMs } from './cpu-wait.ts';
 import { DescriptorCache } from './descriptor-cache.ts';
 import { lockDirectory } from './directory-lock.ts';
-import { DiskFile, deleteFile, syncDescriptor } from './disk-file.ts';
+import { DiskFile, deleteFile, openDescriptor, syncDescriptor } from './disk-file.ts';
 import { fileModeOf, protectDirectory } from './file-modes.ts';
 import { isMissing, onDisk, toStorageError } from './storage-errors.ts';
 import { WriteStalls } from './write-stalls.ts';
@@ -54,6 +55,11 @@ export class DiskStorage implements Storage {
 
   get blockingWriteBytes(): number {
     return this.#stalls.blockingWriteBytes(realTimers.monotonicNow());
+  }
+
+  /** Calls `open`. If the process has no descriptors left, closes some and retries once. */
+  withRoomFor<Result>(open: () => Promise<Result>): Promise<Result> {
+    return this.#descriptors.withRoomFor(open);
   }
 
   file(path: string): StorageFile {
@@ -94,7 +100,7 @@ export class DiskStorage implements Storage {
 
   async remove(path: string): Promise<void> {
     try {
-      await this.#descriptors.withRoomFor(() => rm(path, { recursive: true, force: true }));
+      await this.withRoomFor(() => rm(path, { recursive: true, force: true }));
     } catch (cause) {
       throw toStorageError('delete', path, cause);
     }
@@ -156,7 +162,7 @@ export class DiskStorage implements Storage {
   async syncDirectory(directory: string): Promise<void> {
     let fd: number;
     try {
-      fd = this.#descriptors.withRoom(() => openSync(directory, 'r'));
+      fd = await this.withRoomFor(() => openDescriptor(directory, modes.O_RDONLY));
     } catch (cause) {
       if (isMissing(cause)) return;
       throw toStorageError('sync', directory, cause);
@@ -166,7 +172,7 @@ export class DiskStorage implements Storage {
     } catch (cause) {
       throw toStorageError('sync', directory, cause);
     } finally {
-      closeSync(fd);
+      await new Promise((resolve) => closeCallback(fd, resolve));
     }
   }
 

@@ -4,8 +4,8 @@ import { isWithin } from '../paths.ts';
 import type { Storage, StorageFile } from '../ports.ts';
 
 /**
- * A change to the content or the modification time of an existing file. Applying a list of patches twice gives the same
- * result as applying it once.
+ * A change to the content or the modification time of a file. A change to the content creates a missing file. Applying
+ * a list of patches twice gives the same result as applying it once.
  */
 export type Patch =
   | { readonly kind: 'write'; readonly path: string; readonly position: number; readonly bytes: Uint8Array }
@@ -24,7 +24,7 @@ export type Change =
  */
 export interface ChangeWriter {
   /**
-   * Applies the changes in order.
+   * Applies the changes in order, at least those within each top-level entry of the directory.
    *
    * @throws StorageError at the first one that fails.
    */

@@ -18,7 +18,7 @@ export const POOL_THREADS_PER_DIRECTORY = 4;
 const CHANGE_OVERHEAD_BYTES = 1024;
 
 interface Queued extends Numbered {
-  /** Callbacks that run once this change is applied, and before any later change is. */
+  /** Callbacks that run once this change is applied, and before any later change in its top-level entry is. */
   readonly actions: (() => void)[];
 }
 
@@ -85,12 +85,17 @@ export class DirectoryQueue {
     return this.#pending.lookUp(path, this.#startedNumber);
   }
 
+  /** True if a pending change may affect a path, because both lie in the same top-level entry. */
+  isPendingAt(path: string): boolean {
+    return this.#queued.length > 0 && (path === this.root || this.#pending.lastNumberAt(path) !== undefined);
+  }
+
   /**
-   * Calls `action` at the moment when the disk has all changes queued so far, and none of the changes queued later. At
-   * least one change must be pending.
+   * Calls `action` at the moment when the top-level entry of `path` has all changes queued so far, and none of the
+   * changes queued later. At least one change must be pending there.
    */
-  atThisPoint(action: () => void): void {
-    this.#queued.at(-1)!.actions.push(action);
+  atThisPoint(path: string, action: () => void): void {
+    this.#queued[this.#pending.lastNumberAt(path)! - this.appliedNumber - 1]!.actions.push(action);
   }
 
   /** See `Storage.whenWritten`. */
@@ -115,7 +120,7 @@ export class DirectoryQueue {
         this.#startedNumber = list.at(-1)!.number;
         this.#busySinceMs = this.#clock.monotonicMs();
         await this.#writer.apply(list.map(({ change }) => change));
-        for (const action of list.at(-1)!.actions) action();
+        for (const { actions } of list) for (const action of actions) action();
         this.#onApplied(list);
         hasMore = this.#queued.length > 0;
       }

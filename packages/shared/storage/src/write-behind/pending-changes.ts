@@ -8,7 +8,7 @@
  * only one group.
  */
 import { getOrInsert } from '@skarab/base';
-import { baseName, isWithin, parentOf } from '../paths.ts';
+import { baseName, isWithin, parentOf, topEntryOf } from '../paths.ts';
 import type { Change, Patch } from './change.ts';
 
 /** A change with its sequence number in the directory's queue. The numbers start at 1. */
@@ -19,7 +19,10 @@ export interface Numbered<C extends Change = Change> {
 
 /** What a path will be once all pending changes are applied. */
 export interface LookUp {
-  /** Where the content comes from. `onDisk` means whatever is at one of `sources` on the disk, which may be nothing. */
+  /**
+   * Where the content comes from. `onDisk` means whatever is at one of `sources` on the disk. If nothing is there, the
+   * file exists only if it has patches.
+   */
   readonly origin: 'onDisk' | 'newFile' | 'newDirectory' | 'absent';
   /** The file's path on the disk. While it is being renamed, there are two paths, to be tried in order. */
   readonly sources: readonly string[];
@@ -51,6 +54,11 @@ export class PendingChanges {
     }
   }
 
+  /** Returns the number of the last pending change in the top-level entry of a path, or undefined if there is none. */
+  lastNumberAt(path: string): number | undefined {
+    return this.#changesOf(path).at(-1)?.number;
+  }
+
   /**
    * Returns the state that the path `wanted` will have once all pending changes are applied.
    *
@@ -62,6 +70,8 @@ export class PendingChanges {
     const changedNames = new Set(wanted === this.#root ? this.#byEntry.keys() : []);
     let sources = [wanted];
     const found = (origin: LookUp['origin']): LookUp => ({ origin, sources, patches: patches.reverse(), changedNames });
+    // A patch creates its file if that is missing.
+    const removed = (): LookUp => found(patches.length === 0 ? 'absent' : 'newFile');
     let path = wanted;
     let changes = this.#changesOf(path);
 
@@ -71,7 +81,7 @@ export class PendingChanges {
 
       if (change.kind === 'rename') {
         if (parentOf(change.target) === path) changedNames.add(baseName(change.target));
-        if (isWithin(path, change.path)) return found('absent');
+        if (isWithin(path, change.path)) return removed();
         if (!isWithin(path, change.target)) continue;
         const earlier = change.path + path.slice(change.target.length);
         sources = number <= startedNumber ? [earlier, path] : [earlier];
@@ -79,9 +89,9 @@ export class PendingChanges {
         changes = this.#changesOf(path);
         index = changes.findIndex((other) => other.number === number);
       } else if (change.kind === 'createDirectory' && isWithin(path, change.path)) {
-        return found(path === change.path ? 'newDirectory' : 'absent');
+        return path === change.path ? found('newDirectory') : removed();
       } else if (change.path === path) {
-        if (change.kind === 'delete') return found('absent');
+        if (change.kind === 'delete') return removed();
         if (change.kind === 'replace') patches.push({ number, change: { ...change, kind: 'write', position: 0 } });
         if (change.kind === 'replace' || change.kind === 'createFile') return found('newFile');
         if (isPatch(change)) patches.push({ number, change });
@@ -92,20 +102,13 @@ export class PendingChanges {
   }
 
   #changesOf(path: string): readonly Numbered[] {
-    return this.#byEntry.get(this.#entryOf(path)) ?? [];
+    return this.#byEntry.get(topEntryOf(path, this.#root)) ?? [];
   }
 
   #entriesOf(change: Change): string[] {
-    const entry = this.#entryOf(change.path);
-    const other = change.kind === 'rename' ? this.#entryOf(change.target) : entry;
+    const entry = topEntryOf(change.path, this.#root);
+    const other = change.kind === 'rename' ? topEntryOf(change.target, this.#root) : entry;
     return other === entry ? [entry] : [entry, other];
-  }
-
-  /** Returns the first component of a path below the root directory. */
-  #entryOf(path: string): string {
-    const start = this.#root.length + 1;
-    const end = path.indexOf('/', start);
-    return end < 0 ? path.slice(start) : path.slice(start, end);
   }
 }
 

@@ -11,32 +11,65 @@ import { patchBytes, patchedSize, patchedStatus } from './patches.ts';
 
 export class WriteBehindDirectory {
   readonly queue: DirectoryQueue;
-  /** The storage that the queue's writer changes. It is only read and synced here. */
+  /** The storage that the queue's writer changes. It is only read and synced here, unless `isDirect`. */
   readonly disk: Storage;
+  /** See `WriteBehindOptions`. */
+  readonly writesThrough: boolean;
   readonly #clock: Clock;
+  #isDeferring = false;
 
-  constructor(queue: DirectoryQueue, disk: Storage, clock: Clock) {
+  constructor(queue: DirectoryQueue, disk: Storage, writesThrough: boolean, clock: Clock) {
     this.queue = queue;
     this.disk = disk;
+    this.writesThrough = writesThrough;
     this.#clock = clock;
+  }
+
+  /**
+   * True within `defer`. Changes are then queued without a look at the disk, because even a lookup waits while another
+   * thread creates a file in the same directory.
+   */
+  get isDeferring(): boolean {
+    return this.#isDeferring;
+  }
+
+  /** See `Storage.defer`. */
+  defer<Result>(run: () => Result): Result {
+    const wasDeferring = this.#isDeferring;
+    this.#isDeferring = true;
+    try {
+      return run();
+    } finally {
+      this.#isDeferring = wasDeferring;
+    }
+  }
+
+  /** True if calls for a path go to the disk directly, without the queue. */
+  isDirect(path: string): boolean {
+    return this.writesThrough && !this.#isDeferring && !this.queue.isPendingAt(path);
+  }
+
+  /** See `Storage.whenWritten`. */
+  whenWritten(path: string): Promise<void> | undefined {
+    return this.writesThrough && !this.queue.isPendingAt(path) ? undefined : this.queue.whenWritten();
   }
 
   status(path: string): FileStatus | null {
     const { origin, sources, patches } = this.queue.lookUp(path);
     if (origin === 'absent') return null;
     const nowMs = this.#clock.nowMs();
-    const status =
-      origin === 'onDisk'
-        ? atSource(sources, (source) => this.disk.status(source))
-        : { size: 0, modifiedMs: nowMs, isDirectory: origin === 'newDirectory' };
+    const stored = origin === 'onDisk' ? atSource(sources, (source) => this.disk.status(source)) : null;
+    const isNew = origin !== 'onDisk' || patches.length > 0;
+    const status = stored ?? (isNew ? { size: 0, modifiedMs: nowMs, isDirectory: origin === 'newDirectory' } : null);
     return status && patchedStatus(status, changesOf(patches), nowMs);
   }
 
   readFile(path: string): Uint8Array | null {
     const { origin, sources, patches: numbered } = this.queue.lookUp(path);
     if (origin === 'absent') return null;
-    const stored = origin === 'onDisk' ? atSource(sources, (source) => this.disk.readFile(source)) : new Uint8Array(0);
-    if (stored === null || numbered.length === 0) return stored;
+    const found = origin === 'onDisk' ? atSource(sources, (source) => this.disk.readFile(source)) : new Uint8Array(0);
+    if (numbered.length === 0) return found;
+    const stored = found ?? new Uint8Array(0);
     const patches = changesOf(numbered);
     const bytes = new Uint8Array(patchedSize(stored.length, patches));
     const kept = stored.subarray(0, bytes.length);
@@ -77,7 +110,7 @@ export class WriteBehindDirectory {
   }
 
   replaceFile(path: string, bytes: Uint8Array): void {
-    this.#mustExist('replace a file in', parentOf(path));
+    if (!this.#isDeferring) this.#mustExist('replace a file in', parentOf(path));
     this.queue.add({ kind: 'replace', path, bytes: new Uint8Array(bytes) });
   }
 
@@ -99,11 +132,11 @@ export class WriteBehindDirectory {
   }
 
   /**
-   * Waits until all changes queued so far are applied, and then runs `call` within the directory's share of the thread
-   * pool.
+   * Waits until the changes queued so far for `path` are applied, and then runs `call` within the directory's share of
+   * the thread pool.
    */
-  async afterChanges(call: () => Promise<void>): Promise<void> {
-    await this.queue.whenWritten();
+  async afterChanges(path: string, call: () => Promise<void>): Promise<void> {
+    await this.whenWritten(path);
     await this.queue.pool.run(call);
   }
 

@@ -4,9 +4,12 @@
  * Every read retains the file. While the file is retained, it holds a descriptor and its own pending patches, so it
  * stays readable even if its path is renamed or deleted. A file that is not on the disk yet consists of its patches
  * only, and gets its descriptor as soon as the writer has created it.
+ *
+ * If the directory writes through, calls go straight to the file on disk whenever nothing is pending around it.
  */
 import { Buffer } from 'node:buffer';
 import type { FileRegion } from '@skarab/base';
+import { isMissing } from '../disk/storage-errors.ts';
 import type { StorageFile } from '../ports.ts';
 import { MAX_LIST_BYTES, type Patch } from './change.ts';
 import { patchBytes, patchedSize } from './patches.ts';
@@ -37,31 +40,38 @@ export class WriteBehindFile implements StorageFile {
   }
 
   size(): number {
+    if (this.#isDirect()) return this.#onDisk.size();
     const retention = this.#retention;
     if (retention === undefined) return this.#directory.status(this.path)?.size ?? 0;
     return patchedSize(retention.hasDescriptor ? this.#onDisk.size() : 0, this.#pendingPatches(retention));
   }
 
   write(chunks: readonly Uint8Array[], position: number): void {
-    this.#create();
+    if (this.#isDirect()) {
+      this.#onDisk.write(chunks, position);
+      return;
+    }
     const all = Buffer.concat(chunks);
-    for (let start = 0; start < all.length; start += MAX_LIST_BYTES) {
+    // An empty write becomes a patch too, because it creates the file.
+    for (let start = 0; start === 0 || start < all.length; start += MAX_LIST_BYTES) {
       const bytes = all.subarray(start, start + MAX_LIST_BYTES);
       this.#patch({ kind: 'write', path: this.path, position: position + start, bytes });
     }
   }
 
   async writeAsync(chunks: readonly Uint8Array[], position: number): Promise<void> {
+    if (this.#isDirect()) return this.#onDisk.writeAsync(chunks, position);
     this.write(chunks, position);
     await this.#directory.queue.whenWritten();
   }
 
   truncate(size: number): void {
-    this.#create();
-    this.#patch({ kind: 'truncate', path: this.path, size });
+    if (this.#isDirect()) this.#onDisk.truncate(size);
+    else this.#patch({ kind: 'truncate', path: this.path, size });
   }
 
   read(target: Uint8Array, position: number): number {
+    if (this.#isDirect()) return this.#onDisk.read(target, position);
     const retention = this.#retain();
     try {
       const count = retention.hasDescriptor ? this.#onDisk.read(target, position) : 0;
@@ -72,6 +82,7 @@ export class WriteBehindFile implements StorageFile {
   }
 
   async readAsync(target: Uint8Array, position: number): Promise<number> {
+    if (this.#isDirect()) return this.#onDisk.readAsync(target, position);
     const retention = this.#retain();
     try {
       // Take the pending patches before the read, because the writer may apply them during the read or after it.
@@ -84,33 +95,49 @@ export class WriteBehindFile implements StorageFile {
     }
   }
 
-  view(): undefined {
-    return undefined;
+  view(position: number, length: number): Uint8Array | undefined {
+    return this.#isDirect() ? this.#onDisk.view(position, length) : undefined;
   }
 
   async sync(): Promise<void> {
-    if (this.#retention === undefined && this.#directory.status(this.path) === null) return;
-    this.#retain();
+    if (this.#directory.writesThrough) {
+      await this.#directory.whenWritten(this.path);
+      await this.openAhead();
+    }
     try {
-      await this.#directory.afterChanges(() => this.#onDisk.sync());
+      this.#retain();
+    } catch (error) {
+      if (isMissing(error)) return;
+      throw error;
+    }
+    try {
+      await this.#directory.afterChanges(this.path, () => this.#onDisk.sync());
     } finally {
       this.release();
     }
   }
 
+  async openAhead(): Promise<void> {
+    if (this.#isDirect()) await this.#onDisk.openAhead?.();
+  }
+
   rename(path: string): void {
-    if (this.#directory.status(this.path) !== null) this.#directory.rename(this.path, path);
-    this.path = path;
+    if (this.#isDirect() && this.#directory.isDirect(path)) this.#onDisk.rename(path);
+    else if (this.#directory.status(this.path) !== null) this.#directory.rename(this.path, path);
+    this.relocate(path);
   }
 
   relocate(path: string): void {
     this.path = path;
+    this.#onDisk.relocate(path);
   }
 
   delete(): void {
     this.#isPatched = false;
     this.#onDisk.close();
-    this.#directory.delete(this.path);
+    if (this.#isDirect()) this.#onDisk.delete();
+    else if (this.#directory.isDeferring) this.#directory.queue.add({ kind: 'delete', path: this.path });
+    else this.#directory.delete(this.path);
   }
 
   retain(): void {
@@ -132,22 +159,34 @@ export class WriteBehindFile implements StorageFile {
   }
 
   close(): void {
-    const { queue } = this.#directory;
-    if (this.#isPatched && !queue.hasFailed) queue.add({ kind: 'close', path: this.path });
-    this.#isPatched = false;
+    this.#closeInWriter();
     this.#onDisk.close();
   }
 
-  #create(): void {
-    if (!this.#isPatched) this.#directory.createFile(this.path);
-    this.#isPatched = true;
+  /** True if the next call can go to the file on disk. */
+  #isDirect(): boolean {
+    if (!this.#directory.isDirect(this.path)) return false;
+    // A read during a pending rename has used the old path.
+    this.#onDisk.relocate(this.path);
+    return true;
   }
 
   #patch(patch: Patch): void {
-    const numbered = this.#directory.queue.add(patch);
+    const directory = this.#directory;
+    if (!this.#isPatched && !directory.isDeferring) directory.createFile(this.path);
+    this.#isPatched = true;
+    const numbered = directory.queue.add(patch);
+    // The writer must not keep the file open, because it would not notice a direct rename or deletion.
+    if (directory.writesThrough) this.#closeInWriter();
     if (this.#retention === undefined) return;
     this.#forgetApplied(this.#retention);
     this.#retention.patches.push(numbered);
+  }
+
+  #closeInWriter(): void {
+    const { queue } = this.#directory;
+    if (this.#isPatched && !queue.hasFailed) queue.add({ kind: 'close', path: this.path });
+    this.#isPatched = false;
   }
 
   #retain(): Retention {
@@ -157,6 +196,11 @@ export class WriteBehindFile implements StorageFile {
   }
 
   #open(): Retention {
+    if (this.#isDirect()) {
+      this.#onDisk.retain();
+      return { count: 0, hasDescriptor: true, patches: [] };
+    }
+
     const { path } = this;
     const { queue } = this.#directory;
     const { origin, sources, patches } = queue.lookUp(path);
@@ -167,8 +211,9 @@ export class WriteBehindFile implements StorageFile {
       retention.hasDescriptor = true;
       return true;
     };
-    if (origin === 'newFile') queue.atThisPoint(() => this.#retention === retention && openAt(path));
-    else if (origin !== 'onDisk' || atSource(sources, openAt) === null) throw missing('open', path);
+    if (origin === 'onDisk' && atSource(sources, openAt) !== null) return retention;
+    if (origin !== 'newFile' && patches.length === 0) throw missing('open', path);
+    queue.atThisPoint(path, () => this.#retention === retention && openAt(path));
     return retention;
   }
 

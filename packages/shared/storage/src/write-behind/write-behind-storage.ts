@@ -1,5 +1,6 @@
 /**
- * A storage that spans several disks. A slow or hanging disk does not block the other disks.
+ * A storage whose changes do not wait for the disk. A slow or hanging disk blocks neither the event loop nor other
+ * disks.
  *
  * Each directory has a queue and a writer thread. Changes such as writes, renames and deletions go into the queue, and
  * the writer applies them to the disk. Reads combine the disk's content with the changes that are still pending.
@@ -7,6 +8,10 @@
  * Callers see their changes at once, as with any storage. The disk gets the changes in the same order, so a crash
  * leaves the disk in a state that the callers saw at some earlier time. Before a caller promises that something is
  * written, it must wait for `whenWritten`.
+ *
+ * With `writesThrough`, the queue is the exception. It takes only the changes within `defer`, and the later changes in
+ * the same top-level entry until those are applied. For example, while `orders-0` rolls, its appends are queued behind
+ * the roll, and the appends to `orders-1` are written at once. The order then holds within each top-level entry.
  */
 import { assert, type Clock } from '@skarab/base';
 import { isWithin, parentOf } from '../paths.ts';
@@ -22,26 +27,44 @@ export interface WriteBehindOptions {
   /** Every path that is used must lie in one of these directories. */
   readonly directories: readonly string[];
   readonly newWriter: (directory: string) => ChangeWriter;
+  /** True if changes are synchronous unless `defer` puts them off, which takes less CPU time. Default: false. */
+  readonly writesThrough?: boolean;
   readonly clock: Clock;
 }
 
 export class WriteBehindStorage implements Storage {
-  readonly blockingWriteBytes = Number.POSITIVE_INFINITY;
   readonly isOnDisk: boolean;
+  readonly #writesThrough: boolean;
   readonly #disk: Storage;
   /** The directories, sorted with the longest path first, because one directory may contain another. */
   readonly #directories: readonly WriteBehindDirectory[];
 
-  constructor({ disk, directories, newWriter, clock }: WriteBehindOptions) {
+  constructor({ disk, directories, newWriter, writesThrough = false, clock }: WriteBehindOptions) {
+    this.#writesThrough = writesThrough;
     this.isOnDisk = disk.isOnDisk === true;
     this.#disk = disk;
     this.#directories = [...new Set(directories)]
       .sort((a, b) => b.length - a.length)
-      .map((root) => new WriteBehindDirectory(new DirectoryQueue(root, newWriter(root), clock), disk, clock));
+      .map(
+        (root) =>
+          new WriteBehindDirectory(new DirectoryQueue(root, newWriter(root), clock), disk, writesThrough, clock),
+      );
+  }
+
+  get blockingWriteBytes(): number {
+    return this.#writesThrough ? this.#disk.blockingWriteBytes : Number.POSITIVE_INFINITY;
+  }
+
+  defer<Result>(directory: string, run: () => Result): Result {
+    return this.#of(directory).defer(run);
+  }
+
+  whenCaughtUp(directory: string): Promise<void> | undefined {
+    return this.#writesThrough ? this.whenWritten(directory) : undefined;
   }
 
   whenWritten(path: string): Promise<void> | undefined {
-    return this.#of(path).queue.whenWritten();
+    return this.#of(path).whenWritten(path);
   }
 
   backlog(path: string): WriteBacklog {
@@ -53,40 +76,42 @@ export class WriteBehindStorage implements Storage {
   }
 
   status(path: string): FileStatus | null {
-    return this.#of(path).status(path);
+    return this.#viewOf(path).status(path);
   }
 
   list(directory: string): DirectoryEntry[] {
-    return this.#of(directory).list(directory);
+    return this.#viewOf(directory).list(directory);
   }
 
   makeDirectory(directory: string): boolean {
-    return this.#of(directory).makeDirectory(directory);
+    return this.#viewOf(directory).makeDirectory(directory);
   }
 
   rename(from: string, to: string): void {
     assert(this.#of(from) === this.#of(to), 'files are not renamed from one disk to another');
-    this.#of(from).rename(from, to);
+    (this.#of(to).isDirect(to) ? this.#viewOf(from) : this.#of(from)).rename(from, to);
   }
 
   delete(path: string): boolean {
-    return this.#of(path).delete(path);
+    return this.#viewOf(path).delete(path);
   }
 
   /** Removes a path in the thread pool instead of the writer thread, because large files take long to remove. */
   remove(path: string): Promise<void> {
-    return this.#of(path).afterChanges(() => this.#disk.remove(path));
+    return this.#of(path).afterChanges(path, () => this.#disk.remove(path));
   }
 
   readFile(path: string): Uint8Array | null {
-    return this.#of(path).readFile(path);
+    return this.#viewOf(path).readFile(path);
   }
 
   replaceFile(path: string, bytes: Uint8Array): void {
-    this.#of(path).replaceFile(path, bytes);
+    this.#viewOf(path).replaceFile(path, bytes);
   }
 
   async replaceFileDurably(path: string, bytes: Uint8Array): Promise<void> {
+    const directory = this.#of(path);
+    if (directory.isDirect(path)) return this.#disk.replaceFileDurably(path, bytes);
     const file = this.file(`${path}.tmp`);
     try {
       file.delete();
@@ -95,16 +120,16 @@ export class WriteBehindStorage implements Storage {
     } finally {
       file.close();
     }
-    this.rename(file.path, path);
+    directory.rename(file.path, path);
     await this.syncDirectory(parentOf(path));
   }
 
   syncDirectory(directory: string): Promise<void> {
-    return this.#of(directory).afterChanges(() => this.#disk.syncDirectory(directory));
+    return this.#of(directory).afterChanges(directory, () => this.#disk.syncDirectory(directory));
   }
 
   setModifiedMs(path: string, modifiedMs: number): void {
-    this.#of(path).setModifiedMs(path, modifiedMs);
+    this.#viewOf(path).setModifiedMs(path, modifiedMs);
   }
 
   space(path: string): { readonly totalBytes: number; readonly usableBytes: number } {
@@ -126,6 +151,12 @@ export class WriteBehindStorage implements Storage {
   /** Applies all pending changes and ends the writers. The storage must not be used afterwards. */
   async stop(): Promise<void> {
     await Promise.all(this.#directories.map(({ queue }) => queue.close()));
+  }
+
+  /** Returns the disk if a call for `path` can go there directly, or else the directory with its pending changes. */
+  #viewOf(path: string): Storage | WriteBehindDirectory {
+    const directory = this.#of(path);
+    return directory.isDirect(path) ? this.#disk : directory;
   }
 
   #of(path: string): WriteBehindDirectory {
