@@ -66,16 +66,15 @@ class ChangesWorkload implements Workload {
 export class Application {
   readonly #numbers = new NumberWorkload('numbers', ['none', 'lz4', 'gzip'], false);
   readonly #keys: KeyWorkload;
-  readonly #moves: MoveWorkload;
   readonly #workloads: readonly Workload[];
 
   /** `directories` are the log directories. `waitForCleaner` is called when there is something to compact. */
-  constructor(directories: readonly [string, string], waitForCleaner: () => Promise<void>) {
+  constructor(directories: readonly [string] | readonly [string, string], waitForCleaner: () => Promise<void>) {
     this.#keys = new KeyWorkload(waitForCleaner);
-    this.#moves = new MoveWorkload(directories, ['numbers', 'trimmed', 'keys']);
+    const moves = directories.length === 1 ? [] : [new MoveWorkload(directories, ['numbers', 'trimmed', 'keys'])];
     const trimmed = new NumberWorkload('trimmed', ['none'], true);
     const others = [new BankWorkload(), new ChangesWorkload(), new RecreatedTopicWorkload()];
-    this.#workloads = [this.#numbers, trimmed, this.#keys, ...others, this.#moves];
+    this.#workloads = [this.#numbers, trimmed, this.#keys, ...others, ...moves];
   }
 
   /**

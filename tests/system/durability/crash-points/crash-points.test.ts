@@ -11,7 +11,7 @@ const RUNS = 24;
 test('a node recovers from crashes, errors and short writes at any file-system call', async (t) => {
   t.diagnostic(`SEED=${SEED}`);
   const { tallies, failures } = await sweep({
-    intervals: ['short'],
+    intervals: ['short', 'single'],
     faults: 'any',
     isDistinct: true,
     from: 1,

@@ -16,9 +16,9 @@ import { type CountedCall, type FaultOrder, ORDER_VARIABLE, parseTrace, type Tra
 
 /**
  * `default`: Kafka's intervals, with which checkpoints are old after a crash. `short`: all periodic tasks run several
- * times.
+ * times. `single`: like `short`, but with one directory, whose changes take another path to the disk.
  */
-export const INTERVALS = ['default', 'short'] as const;
+export const INTERVALS = ['default', 'short', 'single'] as const;
 export type Intervals = (typeof INTERVALS)[number];
 
 export interface RunPlan {
@@ -128,8 +128,9 @@ class NodeRun {
     const [dataDir] = this.#directories;
     const properties = {
       'log.dirs': this.#directories.join(','),
+      ...(this.#intervals !== 'default' && SHORT_INTERVALS),
       // The metadata has its own directory, so that the node survives the failure of either log directory.
-      ...(this.#intervals === 'short' && { ...SHORT_INTERVALS, 'metadata.log.dir': join(this.#directory, 'metadata') }),
+      ...(this.#intervals === 'short' && { 'metadata.log.dir': join(this.#directory, 'metadata') }),
     };
     try {
       this.#node = await startBrokerProcess(distribution, { dataDir, properties, format: isNew && FORMAT });
@@ -194,8 +195,9 @@ class NodeRun {
     await until(() => this.#directories.some(isCleaned), { timeoutMs: CLEANER_MS }).catch(() => {});
   }
 
-  get #directories(): [string, string] {
-    return [join(this.#directory, 'a'), join(this.#directory, 'b')];
+  get #directories(): [string] | [string, string] {
+    const first = join(this.#directory, 'a');
+    return this.#intervals === 'single' ? [first] : [first, join(this.#directory, 'b')];
   }
 
   get #traceFile(): string {

@@ -6,7 +6,7 @@ test('by default, tests one fault at every call, with a seed from the clock', ()
   const { parallel, ...options } = parseOptions([], 5_000_123);
   assert.ok((parallel ?? 0) >= 1);
   assert.deepEqual(options, {
-    intervals: ['default', 'short'],
+    intervals: ['default', 'short', 'single'],
     faults: 'any',
     isDistinct: false,
     from: 1,

@@ -18,8 +18,8 @@ Runs a node through a short scenario: it is formatted, started, used, stopped an
 the log directories are counted. The scenario is then repeated for each call with a fault at this call. Afterwards, the
 node must start without help, have kept every acknowledged change, and work normally.
 
-  --intervals WHICH  default: Kafka's intervals; short: frequent checkpoints, retention, compaction and snapshots.
-                     Without this option, both are tested
+  --intervals WHICH  default: Kafka's intervals; short: frequent checkpoints, retention, compaction and snapshots;
+                     single: like short, with one log directory. Without this option, all are tested
   --fault KINDS      list of: before, after (the process is killed before or after the call), torn (it is killed during a
                      write), short (half of the bytes are written), EIO, ENOSPC (the call fails); or all. Without this
                      option, one random fault per call

@@ -154,18 +154,12 @@ function install({ directory, trace, fault }: FaultOrder): void {
     counted('rmdir', path, () => platform.rmdirSync(path));
   };
 
-  replace(fs, isCounted, {
+  const blocking = {
     openSync,
     closeSync,
-    close: (fd: number, done?: Done) => {
-      paths.delete(fd);
-      platform.close(fd, done);
-    },
     writeSync,
     writevSync,
     writeFileSync,
-    fsync: sync(platform.fsync),
-    fdatasync: sync(platform.fdatasync),
     ftruncateSync: (fd: number, size: number) =>
       counted('truncate', paths.get(fd), () => platform.ftruncateSync(fd, size)),
     renameSync: (from: string, to: string) => countedIfPresent('rename', from, () => platform.renameSync(from, to)),
@@ -176,12 +170,40 @@ function install({ directory, trace, fault }: FaultOrder): void {
         : counted('mkdir', path, () => platform.mkdirSync(path, options)),
     utimesSync: (path: string, accessed: number, modified: number) =>
       counted('utimes', path, () => platform.utimesSync(path, accessed, modified)),
+  };
+
+  const isWatched = (target: unknown): boolean => isCounted(target) || paths.has(target as number);
+  const pooled = (['open', 'writev', 'ftruncate', 'rename', 'unlink', 'utimes'] as const).map((name) => [
+    name,
+    inLaterTurn(blocking[`${name}Sync`] as Call, platform[name] as Call, isWatched),
+  ]);
+
+  replace(fs, isCounted, {
+    ...blocking,
+    ...Object.fromEntries(pooled),
+    close: (fd: number, done?: Done) => {
+      paths.delete(fd);
+      platform.close(fd, done);
+    },
+    fsync: sync(platform.fsync),
+    fdatasync: sync(platform.fdatasync),
   });
 
   replace(fs.promises, isCounted, {
     rm: async (path: string, options: fs.RmOptions) => (isCounted(path) ? remove(path) : platform.rm(path, options)),
   });
   syncBuiltinESMExports();
+}
+
+type Call = (...args: unknown[]) => unknown;
+
+/** Replaces a function with a callback: for a watched path or descriptor, it runs its counted blocking form later. */
+function inLaterTurn(blocking: Call, original: Call, isWatched: (target: unknown) => boolean): Call {
+  return (...args) => {
+    if (!isWatched(args[0])) return original(...args);
+    const done = args.pop() as Call;
+    return setImmediate(() => Promise.try(blocking, ...args).then((result) => done(null, result), done));
+  };
 }
 
 /** Functions that modify files by path. */

@@ -337,7 +337,7 @@ function readSome(fd: number, target: Uint8Array, position: number): Promise<num
   });
 }
 
-export const openDescriptor: (path: string, flags: number) => Promise<number> = promisify(openCallback);
+export const openDescriptor: (path: string, flags: number, mode?: number) => Promise<number> = promisify(openCallback);
 
 /** Makes the data written to a descriptor durable. */
 export const syncDescriptor: (fd: number) => Promise<void> = promisify(fdatasync);

@@ -5,10 +5,10 @@
  * When a thousand logs roll at once, their changes would take many thousands of turns. So only the changes within one
  * top-level entry, such as a partition directory, are applied in order, and several entries advance together.
  */
-import { constants as modes } from 'node:fs';
-import { type FileHandle, open, rename, unlink, utimes } from 'node:fs/promises';
+import { close, ftruncate, constants as modes, rename, unlink, utimes } from 'node:fs';
+import { promisify } from 'node:util';
 import { ConcurrencyLimit } from '@skarab/base';
-import { writeGatheredAsync } from '../disk/disk-file.ts';
+import { openDescriptor, writeGatheredAsync } from '../disk/disk-file.ts';
 import type { DiskStorage } from '../disk/disk-storage.ts';
 import { fileModeOf } from '../disk/file-modes.ts';
 import { isMissing, toStorageError } from '../disk/storage-errors.ts';
@@ -70,20 +70,20 @@ export class PoolWriter implements ChangeWriter {
 
     switch (change.kind) {
       case 'write':
-        return this.#withFile(path, 0, ({ fd }) => writeGatheredAsync(fd, [change.bytes], change.position));
+        return this.#withFile(path, 0, (fd) => writeGatheredAsync(fd, [change.bytes], change.position));
       case 'truncate':
-        return this.#withFile(path, 0, (file) => file.truncate(change.size));
+        return this.#withFile(path, 0, (fd) => promisify(ftruncate)(fd, change.size));
       case 'createFile':
         return this.#withFile(path, 0, async () => {});
       case 'replace':
-        await this.#withFile(`${path}.tmp`, modes.O_TRUNC, ({ fd }) => writeGatheredAsync(fd, [change.bytes], 0));
-        return rename(`${path}.tmp`, path);
+        await this.#withFile(`${path}.tmp`, modes.O_TRUNC, (fd) => writeGatheredAsync(fd, [change.bytes], 0));
+        return promisify(rename)(`${path}.tmp`, path);
       case 'rename':
-        return rename(path, change.target);
+        return promisify(rename)(path, change.target);
       case 'delete':
-        return unlink(path);
+        return promisify(unlink)(path);
       case 'setModified':
-        return utimes(path, change.modifiedMs / 1000, change.modifiedMs / 1000);
+        return promisify(utimes)(path, change.modifiedMs / 1000, change.modifiedMs / 1000);
       case 'createDirectory':
         // This is queued only if a partition is deleted and created again during a roll. Otherwise it is synchronous
         // too.
@@ -94,12 +94,12 @@ export class PoolWriter implements ChangeWriter {
   }
 
   /** Opens a file, creating it if necessary, and closes it after `use`. */
-  async #withFile(path: string, flags: number, use: (file: FileHandle) => Promise<unknown>): Promise<void> {
-    const file = await this.#disk.withRoomFor(() => open(path, modes.O_RDWR | modes.O_CREAT | flags, fileModeOf(path)));
+  async #withFile(path: string, flags: number, use: (fd: number) => Promise<unknown>): Promise<void> {
+    const fd = await this.#disk.withRoomFor(() => openDescriptor(path, modes.O_RDWR | modes.O_CREAT | flags, fileModeOf(path)));
     try {
-      await use(file);
+      await use(fd);
     } finally {
-      await file.close();
+      await promisify(close)(fd);
     }
   }
 }
