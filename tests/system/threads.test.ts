@@ -1,4 +1,7 @@
-/** What only a real process shows about the threads of a node: a lack of descriptors, and the end of a thread. */
+/**
+ * What only a real process shows about the threads of a node: a lack of descriptors, the end of a thread, and which
+ * thread has a follower's connection.
+ */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -8,6 +11,9 @@ import { type TestContext, test } from 'node:test';
 import {
   ApiKey,
   ErrorCode,
+  newCreatableReplicaAssignment,
+  newCreatableTopic,
+  newCreateTopicsRequest,
   newPartitionProduceData,
   newProduceRequest,
   newTopicProduceData,
@@ -17,9 +23,11 @@ import { buildBatch } from '@skarab/records';
 import { ClusterWatch } from '../harness/cluster/cluster-watch.ts';
 import type { NodeProcess } from '../harness/cluster/node-process.ts';
 import { ProcessCluster } from '../harness/cluster/process-cluster.ts';
-import { kindsOfThreads } from '../harness/cluster/threads.ts';
+import { replicaDigest } from '../harness/cluster/replicas.ts';
+import { ca, kindsOfThreads } from '../harness/cluster/threads.ts';
 import { until } from '../harness/eventually.ts';
 import { needsLinux } from '../harness/platforms.ts';
+import { freePorts } from '../harness/ports.ts';
 import { connectTo, scratchDirectory, skarab, waitForTopics } from '../harness/raw-client/brokers.ts';
 import type { RawClient } from '../harness/raw-client/raw-client.ts';
 import { wrapped } from './durability/limits.ts';
@@ -93,4 +101,60 @@ test('stops with a message and an exit code when a thread ends', onLinux, async 
   const log = readFileSync(node.logFile, 'utf8');
   assert.match(log, /The thread network-0 has ended, so the node stops.*exit code 9/);
   assert.match(log, /process ended: exit code 1]\n$/);
+});
+
+/** Starts the leader 1 and the follower 2, which connect with SASL and client certificates. Clients use plain TCP. */
+async function startPair(t: TestContext, scratch: string, commands: string) {
+  const [controllerPort, ...ports] = await freePorts(5);
+  const distribution = wrapped(skarab, scratch, commands);
+  const nodeOf = (id: number, roles: 'broker' | 'broker,controller', more = '') => {
+    const listeners = `PLAINTEXT://127.0.0.1:${ports[id - 1]},PEER://127.0.0.1:${ports[id + 1]}${more}`;
+    const own = { 'inter.broker.listener.name': 'PEER', 'ssl.keystore.location': join(scratch, `${id}.pem`) };
+    return { id, roles, distribution, properties: { ...own, listeners, 'advertised.listeners': listeners } };
+  };
+  const cluster = await ProcessCluster.start({
+    nodes: [nodeOf(1, 'broker,controller', `,CONTROLLER://127.0.0.1:${controllerPort}`), nodeOf(2, 'broker')],
+    properties: {
+      'controller.quorum.voters': `1@127.0.0.1:${controllerPort}`,
+      'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,PEER:SASL_SSL',
+      'listener.name.peer.ssl.client.auth': 'required',
+      'listener.name.peer.plain.sasl.jaas.config':
+        'org.apache.kafka.common.security.plain.PlainLoginModule required username="n" password="p" user_n="p";',
+      'sasl.enabled.mechanisms': 'PLAIN',
+      'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+      'ssl.keystore.type': 'PEM',
+      'ssl.truststore.type': 'PEM',
+      'ssl.truststore.certificates': ca.cert.replaceAll('\n', ' '),
+    },
+  });
+  t.after(() => cluster.end());
+  return { leader: cluster.node(1), follower: cluster.node(2), client: await connectTo(t, ports[0]!) };
+}
+
+test('a follower replicates in a network thread with SASL, once its certificate is renewed', onLinux, async (t) => {
+  const scratch = await scratchDirectory(t);
+  const issue = (id: number, validMs?: number): void => {
+    const { key, cert } = ca.issue('node', ['127.0.0.1'], validMs);
+    writeFileSync(join(scratch, `${id}.pem`), key + cert);
+  };
+  issue(1);
+  issue(2, -60_000);
+  // The main thread cannot open TLS connections, so replication works only if a network thread opens them.
+  const preload = join(scratch, 'preload.cjs');
+  writeFileSync(preload, `if (require('node:worker_threads').isMainThread) require('node:tls').connect = undefined;`);
+  const commands = `export SKARAB_CORES=8 NODE_OPTIONS='--require ${preload}'`;
+  const { leader, follower, client } = await startPair(t, scratch, commands);
+
+  const assignments = [newCreatableReplicaAssignment({ partitionIndex: 0, brokerIds: [1, 2] })];
+  const topics = [newCreatableTopic({ name: 't', numPartitions: -1, replicationFactor: -1, assignments })];
+  await client.call(ApiKey.CREATE_TOPICS, 7, newCreateTopicsRequest({ topics }));
+  await waitForTopics(client, { t: 1 });
+  for (const size of [1, 900_000, 3000, 900_000, 900_000]) await produce(client, size);
+  await until(() => readFileSync(leader.logFile, 'utf8').includes('the client certificate is not trusted'));
+  assert.match(replicaDigest(follower.dataDir, 't', 0) ?? '0 bytes', /^0 bytes/);
+
+  issue(2);
+  await until(() => replicaDigest(follower.dataDir, 't', 0) === replicaDigest(leader.dataDir, 't', 0));
+  await follower.stop();
+  assert.match(readFileSync(follower.logFile, 'utf8'), /process ended: exit code 0]\n$/);
 });

@@ -30,9 +30,9 @@ export const layers: Readonly<Record<string, Layer>> = {
   'shared/schemas': { layer: 1, pure: true, nodeModules: ['node:module'] },
   'shared/security': { layer: 2 },
   'shared/object-store': { layer: 2 },
-  'shared/network': { layer: 3 },
   'shared/connections': { layer: 3 },
   'shared/http': { layer: 3 },
+  'shared/network': { layer: 4 },
 
   'server/log': { layer: 3 },
   'server/raft': { layer: 4 },

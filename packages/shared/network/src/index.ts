@@ -7,7 +7,7 @@ export { type RateWindows, SampledRate } from './core/sampled-rate.ts';
 export { Listener, type ListenerOptions } from './host/listener.ts';
 export { Mute } from './host/mute.ts';
 export { openFramePool } from './host/open-frame-pool.ts';
-export { canSetSocketBuffers, setSocketBuffers } from './host/socket-buffers.ts';
+export { canSetSocketBuffers, type SocketBuffers, setSocketBuffers } from './host/socket-buffers.ts';
 export { tcpTransport } from './host/tcp-transport.ts';
 export { type Acceptor, TlsAcceptor } from './host/tls-acceptor.ts';
 export type { TlsSettings } from './host/tls-transport.ts';
@@ -19,5 +19,6 @@ export {
   type ServerListener,
   silentProbe,
 } from './ports.ts';
+export type { ClientTlsOptions } from './threads/messages.ts';
 export { canMoveSockets, NetworkThreads } from './threads/network-threads.ts';
 export type { TlsSession, Transport, TransportEvents, TransportFactory } from './transport.ts';

@@ -1,5 +1,5 @@
 /**
- * The transport interface: the bytes of one accepted connection in both directions, without framing. Plain TCP and TLS
+ * The transport interface: the bytes of one connection in both directions, without framing. Plain TCP and TLS
  * implement it.
  */
 import type { Buffer } from 'node:buffer';
@@ -42,6 +42,8 @@ export interface Transport {
 }
 
 export interface TransportEvents {
+  /** Called when a connection to another node is ready for writes. An accepted connection has no such event. */
+  onOpened?(): void;
   /**
    * Returns the buffer into which the next bytes should be read. `onFilled` is called once they are there. If the
    * result is undefined, the bytes are passed to `onBytes` instead.

@@ -229,3 +229,32 @@ test('reports a thread that has ended, and closes its connections', async (t) =>
   await isClosed;
   assert.equal(listener.connectionCount, 0);
 });
+
+test('a connection to another node is read only a little further while the main thread is busy', async (t) => {
+  const bytes = randomBytes(32 << 20);
+  const file = fileOf(t, bytes, bytes.length, () => {});
+  const { listener, threads } = await serve(t, (_connection, _frame, respond) => respond([file]));
+  const chunks: Buffer[] = [];
+  let hasUnpooledBytes = false;
+  const tls = () => ({ options: { ca: ca.cert }, isHostVerified: false });
+  const channel = threads
+    .dialer(tls, {}, () => 2)
+    .dial(
+      { host: '127.0.0.1', port: listener.port },
+      {
+        onOpen: () => channel.write([frameOf(Buffer.of(1))]),
+        onBytes(chunk, length) {
+          // Bytes that do not fit into the mailbox's shared memory come in memory of their own.
+          hasUnpooledBytes ||= !(chunk.buffer instanceof SharedArrayBuffer);
+          if (chunks.length === 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
+          chunks.push(Buffer.from(chunk.subarray(0, length)));
+        },
+        onClosed: () => {},
+      },
+    );
+
+  await until(() => chunks.reduce((sum, { length }) => sum + length, 0) === bytes.length);
+  channel.close();
+  assert.ok(Buffer.concat(chunks).equals(bytes));
+  assert.equal(hasUnpooledBytes, false);
+});

@@ -55,6 +55,7 @@ export { replacementFault } from './tls/store-replacement.ts';
 export {
   type ClientAuth,
   clientTlsContext,
+  loadClientTls,
   nodeTlsOptions,
   type ServerTls,
   type ServerTlsOptions,

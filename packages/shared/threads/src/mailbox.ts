@@ -56,13 +56,7 @@ export class Mailbox<Sent> {
    * with the bytes of both.
    */
   post(message: Sent, chunks: readonly Uint8Array[] = []): void {
-    let length = 0;
-    for (const chunk of chunks) length += chunk.length;
-    if (length === 0) this.#envelopes.push([message]);
-    else this.#addWithBytes(message, chunks, length);
-    this.#pendingBytes += length;
-    if (this.#pendingBytes >= EAGER_BYTES) this.flush();
-    else if (!this.#isDueSoon) {
+    if (this.#add(message, chunks) && !this.#isDueSoon) {
       this.#isDueSoon = true;
       systemClock.soon(this.#onTurnEnd);
     }
@@ -72,9 +66,8 @@ export class Mailbox<Sent> {
    * Queues a message to be sent together with the next message, or after a few milliseconds at the latest. Use it for
    * messages that do not justify waking the other thread.
    */
-  postLater(message: Sent): void {
-    this.#envelopes.push([message]);
-    if (this.#isDueLater) return;
+  postLater(message: Sent, chunks: readonly Uint8Array[] = []): void {
+    if (!this.#add(message, chunks) || this.#isDueLater) return;
     this.#isDueLater = true;
     systemClock.after(LATER_MS, () => {
       this.#isDueLater = false;
@@ -105,6 +98,18 @@ export class Mailbox<Sent> {
     this.#isDueSoon = false;
     this.flush();
   };
+
+  /** Returns true if the message is still pending, and false if so many bytes were pending that all have been sent. */
+  #add(message: Sent, chunks: readonly Uint8Array[]): boolean {
+    let length = 0;
+    for (const chunk of chunks) length += chunk.length;
+    if (length === 0) this.#envelopes.push([message]);
+    else this.#addWithBytes(message, chunks, length);
+    this.#pendingBytes += length;
+    if (this.#pendingBytes < EAGER_BYTES) return true;
+    this.flush();
+    return false;
+  }
 
   #addWithBytes(message: Sent, chunks: readonly Uint8Array[], length: number): void {
     const start = this.#ring.allocate(length);

@@ -68,6 +68,7 @@ async function withReplicas(options: BrokerOptions, loaded: BrokerLogs): Promise
     requests,
     lifecycle,
     interNodeChannels,
+    tls: options.tls,
     remote: tiering?.manager,
     frameMemory: framePool,
     clock,

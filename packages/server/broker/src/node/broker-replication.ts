@@ -21,6 +21,7 @@ import { ReplicaManager } from '../replica/replica-manager.ts';
 import { ReplicaSet } from '../replica/replica-set.ts';
 import type { IsrUpdate, ReplicationEnvironment } from '../replica/replication-environment.ts';
 import { ReplicationQuota, type ReplicationQuotas } from '../replica/replication-quota.ts';
+import type { NodeTls } from '../security/node-tls.ts';
 import type { InterNodeChannels } from './inter-node-channels.ts';
 import { socketBufferBytes } from './socket-buffer-sizes.ts';
 
@@ -36,6 +37,7 @@ interface BrokerReplicationOptions {
   readonly requests: BrokerRequests;
   readonly lifecycle: BrokerLifecycle;
   readonly interNodeChannels: InterNodeChannels;
+  readonly tls: NodeTls;
   readonly remote: ReplicationEnvironment['remote'];
   /** The memory that holds fetch responses from leaders. */
   readonly frameMemory: FrameMemory;
@@ -201,7 +203,9 @@ export class BrokerReplication implements LogListener {
       reconnect: { initialMs: 0, maxMs: 0 },
       requestTimeoutMs,
       frameMemory,
-      receiveBufferBytes: socketBufferBytes(current, 'replica.socket.receive.buffer.bytes'),
+      dialer: this.#options.tls.bulkDialerTo(current.listeners.interBroker.name, {
+        receiveBytes: socketBufferBytes(current, 'replica.socket.receive.buffer.bytes'),
+      }),
     };
     const channel = interNodeChannels.channelTo(purpose, leaderId, () => this.#addressOf(leaderId));
 

@@ -4,7 +4,6 @@
 import type { Clock, Logger, Random } from '@skarab/base';
 import type { BrokerConfig } from '@skarab/config';
 import { type Address, type ChannelSettings, type Dialer, NodeChannel, NodeChannels } from '@skarab/connections';
-import { setSocketBuffers } from '@skarab/network';
 import type { SaslClient } from '@skarab/security';
 import { interNodeSasl, type Peers } from '../security/inter-node-sasl.ts';
 import type { LoginContexts } from '../security/login-contexts.ts';
@@ -23,8 +22,8 @@ type ChannelPurpose = Pick<
   ChannelSettings,
   'clientId' | 'maxInFlight' | 'requestTimeoutMs' | 'reconnect' | 'onLost' | 'frameMemory'
 > & {
-  /** The socket's receive buffer size. By default, the kernel tunes it automatically. */
-  readonly receiveBufferBytes?: number | undefined;
+  /** Replaces the dialer that all other channels use. */
+  readonly dialer?: Dialer;
 };
 
 /**
@@ -64,12 +63,12 @@ export class InterNodeChannels {
     return new NodeChannels(this.#settingsOf(purpose), addressOf);
   }
 
-  #settingsOf({ receiveBufferBytes, ...purpose }: ChannelPurpose): ChannelSettings {
+  #settingsOf(purpose: ChannelPurpose): ChannelSettings {
     const { config, dialer, clock, random } = this.#options;
     const current = config();
     return {
+      dialer,
       ...purpose,
-      dialer: receiveBufferBytes === undefined ? dialer : withReceiveBuffer(dialer, receiveBufferBytes),
       maxResponseBytes: MAX_RESPONSE_BYTES,
       setupTimeout: {
         initialMs: current.get('socket.connection.setup.timeout.ms'),
@@ -89,17 +88,4 @@ export class InterNodeChannels {
     this.#quietUntilMs.set(node, nowMs + REJECTION_LOG_INTERVAL_MS);
     logger.error({ node, reason }, 'connection failed authentication');
   }
-}
-
-function withReceiveBuffer(dialer: Dialer, receiveBytes: number): Dialer {
-  return {
-    dial: (address, events) =>
-      dialer.dial(address, {
-        ...events,
-        onOpen(descriptor) {
-          setSocketBuffers(descriptor, { receiveBytes });
-          events.onOpen(descriptor);
-        },
-      }),
-  };
 }

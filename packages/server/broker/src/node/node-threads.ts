@@ -7,8 +7,17 @@
  */
 import type { Clock, Logger, StateError } from '@skarab/base';
 import type { DynamicBrokerConfig } from '@skarab/config';
+import type { Dialer } from '@skarab/connections';
 import { InspectorThreads } from '@skarab/log';
-import { type Acceptor, canMoveSockets, NetworkThreads, TlsAcceptor, type TlsSettings } from '@skarab/network';
+import {
+  type Acceptor,
+  type ClientTlsOptions,
+  canMoveSockets,
+  NetworkThreads,
+  type SocketBuffers,
+  TlsAcceptor,
+  type TlsSettings,
+} from '@skarab/network';
 import type { MetricsRegistry } from '@skarab/telemetry';
 import { addThreadMetrics } from '../metrics/thread-metrics.ts';
 
@@ -50,12 +59,20 @@ export class NodeThreads {
       logger.info({ listener }, `TLS stays on one core, because Node.js ${process.versions.node} cannot move sockets`);
       return new TlsAcceptor(settings);
     }
-    const threadCount = (): number => this.#limited(config.current.forListener(listener).get('num.network.threads'));
-    return this.#network.acceptor(listener, settings, threadCount);
+    return this.#network.acceptor(listener, settings, () => this.#networkThreadsOf(listener));
+  }
+
+  /** Returns a dialer for a TLS listener of other nodes. It shares the threads of this node's listeners. */
+  dialer(listener: string, tls: () => ClientTlsOptions, buffers: SocketBuffers): Dialer {
+    return this.#network.dialer(tls, buffers, () => this.#networkThreadsOf(listener));
   }
 
   async stop(): Promise<void> {
     await Promise.all([this.#network.stop(), this.inspectors.stop()]);
+  }
+
+  #networkThreadsOf(listener: string): number {
+    return this.#limited(this.#options.config.current.forListener(listener).get('num.network.threads'));
   }
 
   /** Limits a configured thread count, so that one core is left for the event loop. */

@@ -9,17 +9,31 @@
 import { type Clock, ConfigError, getOrInsert, type Logger, StateError, type Timer } from '@skarab/base';
 import type { BrokerConfig, DynamicBrokerConfig, Endpoint, SecurityProtocol } from '@skarab/config';
 import type { Dialer } from '@skarab/connections';
-import { type Acceptor, TlsAcceptor, type TlsSettings, type TransportFactory } from '@skarab/network';
+import {
+  type Acceptor,
+  type ClientTlsOptions,
+  type SocketBuffers,
+  setSocketBuffers,
+  TlsAcceptor,
+  type TlsSettings,
+  type TransportFactory,
+} from '@skarab/network';
 import { loadKeyStore, loadTrustStore, StoreFiles, stateOfFile } from '@skarab/security';
 import type { OnAuthenticated } from '../dispatch/authentication-step.ts';
 import { InterNodeTls } from './inter-node-tls.ts';
 import { expiryMs, ListenerTls } from './listener-tls.ts';
 import type { TlsUse } from './tls-use.ts';
 
+/** Runs TLS in threads; see `NodeThreads`. */
+interface TlsThreads {
+  acceptor(listener: string, settings: TlsSettings): Acceptor;
+  dialer(listener: string, tls: () => ClientTlsOptions, buffers: SocketBuffers): Dialer;
+}
+
 interface NodeTlsOptions {
   readonly config: DynamicBrokerConfig;
-  /** Creates the acceptors of listeners. Default: they run on the event loop. */
-  readonly threads?: { acceptor(listener: string, settings: TlsSettings): Acceptor } | undefined;
+  /** Default: TLS runs on the event loop. */
+  readonly threads?: TlsThreads | undefined;
   /** Opens connections without TLS. */
   readonly dialer: Dialer;
   readonly clock: Clock;
@@ -99,8 +113,26 @@ export class NodeTls {
    * @throws ConfigError if the TLS configuration for that listener cannot be used.
    */
   dialerTo(listener: string): Dialer {
+    return this.#outgoingTo(listener)?.dialer ?? this.#options.dialer;
+  }
+
+  /**
+   * Like `dialerTo`, for connections that carry records. Their TLS runs in threads if the node has any. Other
+   * connections would gain nothing from that, and each of their requests would take longer.
+   *
+   * @throws ConfigError
+   */
+  bulkDialerTo(listener: string, buffers: SocketBuffers): Dialer {
+    const { threads } = this.#options;
+    const tls = this.#outgoingTo(listener);
+    if (tls !== undefined && threads !== undefined) return threads.dialer(listener, () => tls.options, buffers);
+    return withBuffers(this.dialerTo(listener), buffers);
+  }
+
+  /** Returns undefined if the listener has no TLS. */
+  #outgoingTo(listener: string): InterNodeTls | undefined {
     const { current } = this.#options.config;
-    if (!isSecured(current.listeners.securityProtocols.get(listener))) return this.#options.dialer;
+    if (!isSecured(current.listeners.securityProtocols.get(listener))) return undefined;
     let tls = this.#outgoing.get(listener);
     if (tls === undefined) {
       this.#noteFilesOf(listener);
@@ -108,7 +140,7 @@ export class NodeTls {
       this.#outgoing.set(listener, tls);
       this.#add(tls);
     }
-    return tls.dialer;
+    return tls;
   }
 
   /**
@@ -249,6 +281,19 @@ function unlessInvalid<Store>(load: () => Store): Store | undefined {
   } catch {
     return undefined;
   }
+}
+
+function withBuffers(dialer: Dialer, buffers: SocketBuffers): Dialer {
+  return {
+    dial: (address, events) =>
+      dialer.dial(address, {
+        ...events,
+        onOpen(descriptor) {
+          setSocketBuffers(descriptor, buffers);
+          events.onOpen(descriptor);
+        },
+      }),
+  };
 }
 
 function isSecured(protocol: SecurityProtocol | undefined): boolean {

@@ -33,7 +33,7 @@ export function onreadOption(events: SocketEvents): OnReadOpts {
 export function wrapSocket(
   socket: Socket,
   openEvent: 'connect' | 'secureConnect',
-  events: SocketEvents,
+  events: Pick<SocketEvents, 'onOpen' | 'onClosed'>,
 ): SocketChannel {
   let failure = 'the other side closed the connection';
   let isRefused = false;

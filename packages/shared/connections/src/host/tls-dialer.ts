@@ -2,10 +2,10 @@
  * Opens TLS connections. They are open once the handshake is complete and the certificate of the other side has been
  * verified.
  */
-import { isIP, type OnReadOpts } from 'node:net';
+import { isIP, type OnReadOpts, type Socket } from 'node:net';
 import type { ConnectionOptions, SecureContext } from 'node:tls';
 import { systemClock } from '@skarab/base';
-import type { Dialer } from '../ports.ts';
+import type { Address, Dialer, SocketChannel, SocketEvents } from '../ports.ts';
 import { abandonWhenMoved } from './moved-name.ts';
 import { onreadOption, wrapSocket } from './socket-channel.ts';
 
@@ -21,26 +21,35 @@ export interface ClientTls {
  * for a host name. The server's certificate must still match the host name.
  */
 export function tlsDialer(tls: () => ClientTls, addressOf = (host: string, _port: number): string => host): Dialer {
-  // Loaded on first use, because it takes megabytes of memory.
-  const { connect } = process.getBuiltinModule('node:tls');
-
   return {
-    dial({ host, port }, events) {
-      const { context, isHostVerified } = tls();
-      const address = addressOf(host, port);
-      // Node's type declarations for TLS lack the `onread` option.
-      const options: ConnectionOptions & { readonly onread: OnReadOpts } = {
-        host: address,
-        port,
-        secureContext: context,
-        onread: onreadOption(events),
-        // Send SNI only for a host name, because SNI does not allow IP addresses.
-        ...(isIP(host) === 0 && { servername: host }),
-        ...(!isHostVerified && { checkServerIdentity: () => undefined }),
-      };
-      const socket = connect(options);
-      abandonWhenMoved(socket, address, systemClock);
-      return wrapSocket(socket, 'secureConnect', events);
-    },
+    dial: (address, events) =>
+      dialTls(address, tls(), onreadOption(events), events, addressOf(address.host, address.port)).channel,
   };
+}
+
+/**
+ * Opens one connection to `address`, and returns it together with its socket. Received bytes go to `onread`, not to
+ * `events`. The server's certificate must match `host`.
+ */
+export function dialTls(
+  { host, port }: Address,
+  { context, isHostVerified }: ClientTls,
+  onread: OnReadOpts,
+  events: Pick<SocketEvents, 'onOpen' | 'onClosed'>,
+  address = host,
+): { readonly socket: Socket; readonly channel: SocketChannel } {
+  // Node's type declarations for TLS lack the `onread` option.
+  const options: ConnectionOptions & { readonly onread: OnReadOpts } = {
+    host: address,
+    port,
+    secureContext: context,
+    onread,
+    // Send SNI only for a host name, because SNI does not allow IP addresses.
+    ...(isIP(host) === 0 && { servername: host }),
+    ...(!isHostVerified && { checkServerIdentity: () => undefined }),
+  };
+  // Loaded on first use, because it takes megabytes of memory.
+  const socket = process.getBuiltinModule('node:tls').connect(options);
+  abandonWhenMoved(socket, address, systemClock);
+  return { socket, channel: wrapSocket(socket, 'secureConnect', events) };
 }

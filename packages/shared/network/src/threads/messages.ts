@@ -1,6 +1,9 @@
 /** The messages between the main thread and a network thread. `id` is the number of a connection. */
 import type { Socket } from 'node:net';
+import type { SecureContextOptions } from 'node:tls';
 import type { FileRegion } from '@skarab/base';
+import type { Address } from '@skarab/connections';
+import type { SocketBuffers } from '../host/socket-buffers.ts';
 import type { TlsConfiguration } from '../host/tls-transport.ts';
 import type { TlsSession } from '../transport.ts';
 
@@ -29,6 +32,22 @@ export interface Failure {
   readonly reason: string | undefined;
 }
 
+/** The settings of a TLS client as plain data. See `ClientTls`. */
+export interface ClientTlsOptions {
+  readonly options: SecureContextOptions;
+  readonly isHostVerified: boolean;
+}
+
+/** What a thread needs to connect to another node. */
+export interface Dial {
+  readonly address: Address;
+  readonly tls: ClientTlsOptions;
+  readonly buffers: SocketBuffers;
+}
+
+/** The codes of a `Failure` that stand for the flags of `SocketEvents.onClosed`. */
+export const DialFailure = { REFUSED: 'REFUSED', UNTRUSTED: 'UNTRUSTED' } as const;
+
 export type ToConnection =
   | { readonly kind: 'write'; readonly id: number; readonly parts: readonly WritePart[] }
   /** Says that the main thread is waiting for the confirmation of its writes. */
@@ -47,10 +66,13 @@ export type ToThread =
       readonly address: string;
       readonly socket: Socket;
     }
+  | ({ readonly kind: 'dial'; readonly id: number } & Dial)
   | ToConnection;
 
 export type FromConnection =
-  | { readonly kind: 'secured'; readonly id: number; readonly session: TlsSession }
+  | { readonly kind: 'secured'; readonly id: number; readonly session: TlsSession | undefined }
+  /** A connection to another node is open, and its certificate is verified. */
+  | { readonly kind: 'opened'; readonly id: number }
   /** Bytes have arrived. They are attached to the message. */
   | { readonly kind: 'received'; readonly id: number }
   /**

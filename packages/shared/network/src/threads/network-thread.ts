@@ -7,7 +7,8 @@ import { mailboxOfThread } from '@skarab/threads';
 import { openFramePool } from '../host/open-frame-pool.ts';
 import { TlsAcceptor } from '../host/tls-acceptor.ts';
 import type { TlsConfiguration } from '../host/tls-transport.ts';
-import { type FromThread, failureOf, type ToThread } from './messages.ts';
+import { DialedTransport } from './dialed-transport.ts';
+import { type Dial, type FromThread, failureOf, type ToThread } from './messages.ts';
 import { Relay, type RelaySettings } from './relay.ts';
 
 /** The maximum idle memory in the pool that provides buffers for reading files. */
@@ -25,7 +26,8 @@ const mailbox = mailboxOfThread<FromThread, ToThread>((message, bytes) => {
     // connection meanwhile.
     Object.defineProperty(socket, 'remoteAddress', { value: address });
     relays.set(id, new Relay(id, acceptors.get(listener)!.transport(socket), settings));
-  } else relays.get(message.id)?.onMessage(message, bytes);
+  } else if (message.kind === 'dial') dial(message.id, message);
+  else relays.get(message.id)?.onMessage(message, bytes);
 });
 
 const settings: RelaySettings = {
@@ -34,6 +36,19 @@ const settings: RelaySettings = {
   credit: { borrowedBytes: 0 },
   onClosed: (id) => relays.delete(id),
 };
+
+function dial(id: number, target: Dial): void {
+  let transport: DialedTransport;
+  try {
+    transport = new DialedTransport(target, () => mailbox.post({ kind: 'opened', id }));
+  } catch (error) {
+    // Another node has advertised the address, so an invalid one must not end this thread.
+    mailbox.post({ kind: 'closed', id, failure: failureOf(error as Error) });
+    mailbox.post({ kind: 'released', id });
+    return;
+  }
+  relays.set(id, new Relay(id, transport, settings));
+}
 
 function acceptorOf(listener: string, configuration: TlsConfiguration): TlsAcceptor {
   return new TlsAcceptor({

@@ -1,5 +1,5 @@
 /**
- * The threads to which the TLS listeners of a node move their connections.
+ * The threads that run the TLS connections of a node: those of its listeners, and those of its replica fetchers.
  *
  * The main thread accepts a socket and moves it to a network thread. There, a `TlsTransport` does the TLS work, and a
  * `Relay` exchanges messages with the main thread.
@@ -8,16 +8,22 @@
  * SASL, quotas and handlers all stay in the main thread. Responses travel the other way, and refer to files by their
  * descriptors.
  *
+ * A connection to another node differs only at its beginning: the thread opens it (`DialedTransport`), and the
+ * `ThreadTransport` passes its bytes to a `ClientConnection`.
+ *
  * A thread starts when a connection needs it. A new connection goes to the thread that has the fewest, and stays there.
  */
 import { Socket } from 'node:net';
 import { crypto, type StateError } from '@skarab/base';
+import type { Dialer } from '@skarab/connections';
 import { certificatePrincipal, type ServerTlsOptions } from '@skarab/security';
 import { Thread, type ThreadLoad } from '@skarab/threads';
 import { openFramePool } from '../host/open-frame-pool.ts';
+import type { SocketBuffers } from '../host/socket-buffers.ts';
 import type { Acceptor } from '../host/tls-acceptor.ts';
 import type { TlsConfiguration, TlsSettings } from '../host/tls-transport.ts';
-import { errorOf, type FromThread, type ToThread } from './messages.ts';
+import { type ClientTlsOptions, errorOf, type FromThread, type ToThread } from './messages.ts';
+import { channelOver } from './thread-channel.ts';
 import { ThreadTransport } from './thread-transport.ts';
 
 /** The maximum idle memory in the pool that buffers the incoming bytes of paused connections. */
@@ -84,7 +90,24 @@ export class NetworkThreads {
     };
   }
 
-  /** Ends the threads. The listeners must have stopped. */
+  /**
+   * Returns a dialer whose TLS connections run in one of the first `threadCount()` threads. `tls` returns the settings
+   * for the next connection.
+   */
+  dialer(tls: () => ClientTlsOptions, buffers: SocketBuffers, threadCount: () => number): Dialer {
+    return {
+      dial: ({ host, port }, events) => {
+        const { thread, transports } = this.#choose(threadCount());
+        const id = this.#nextId++;
+        const transport = new ThreadTransport(id, undefined, thread.mailbox, this.#pool);
+        transports.set(id, transport);
+        thread.mailbox.post({ kind: 'dial', id, address: { host, port }, tls: tls(), buffers });
+        return channelOver(transport, events);
+      },
+    };
+  }
+
+  /** Ends the threads. The listeners must have stopped, and the connections to other nodes must be closed. */
   async stop(): Promise<void> {
     await Promise.all(this.#threads.splice(0).map(({ thread }) => thread.stop()));
   }

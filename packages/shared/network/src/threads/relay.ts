@@ -5,6 +5,7 @@
 import type { Buffer } from 'node:buffer';
 import { nextTurn, systemClock } from '@skarab/base';
 import { keptBytes, type Mailbox } from '@skarab/threads';
+import { FrameEnds } from '../core/frame-ends.ts';
 import type { FramePool } from '../core/frame-pool.ts';
 import { ReadCredit, type SharedCredit } from '../core/read-credit.ts';
 import { ResponseWriter } from '../host/response-writer.ts';
@@ -39,6 +40,7 @@ export class Relay {
   readonly #settings: RelaySettings;
   readonly #writer: ResponseWriter;
   readonly #credit: ReadCredit;
+  readonly #frameEnds = new FrameEnds();
   /** The `received` message. It is always the same object, so that the mailbox merges consecutive bytes. */
   #received: FromConnection | undefined;
   #isReading = true;
@@ -94,11 +96,13 @@ export class Relay {
   #onBytes(bytes: Buffer): void {
     const { mailbox } = this.#settings;
     if (this.#received === undefined) {
-      mailbox.post({ kind: 'secured', id: this.#id, session: this.#transport.tls! });
+      mailbox.post({ kind: 'secured', id: this.#id, session: this.#transport.tls });
       this.#received = { kind: 'received', id: this.#id };
     }
-    mailbox.post(this.#received, [bytes]);
     this.#credit.onRead(bytes.length);
+    // The main thread can do nothing with a part of a frame, so it is not woken for that unless reading has to stop.
+    if (this.#frameEnds.pass(bytes) || !this.#credit.mayRead) mailbox.post(this.#received, [bytes]);
+    else mailbox.postLater(this.#received, [bytes]);
     this.#followCredit();
   }
 

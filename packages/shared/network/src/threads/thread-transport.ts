@@ -51,17 +51,18 @@ export class ThreadTransport implements Transport {
   #ownError: Error | undefined;
 
   /**
-   * The caller must move the socket `accepted` to the network thread after this call. `pool` provides the memory for
-   * the bytes that arrive during a pause.
+   * The caller must move the socket `accepted` to the network thread after this call. For a connection that the thread
+   * opens, `accepted` is undefined and the addresses stay empty. `pool` provides the memory for the bytes that arrive
+   * during a pause.
    */
-  constructor(id: number, accepted: Socket, mailbox: Pick<Mailbox<ToConnection>, 'post'>, pool: FramePool) {
+  constructor(id: number, accepted: Socket | undefined, mailbox: Pick<Mailbox<ToConnection>, 'post'>, pool: FramePool) {
     this.#id = id;
     this.#mailbox = mailbox;
     this.#backlog = new Backlog(pool);
-    this.localAddress = canonicalAddress(accepted.localAddress ?? '');
-    this.localPort = accepted.localPort ?? 0;
-    this.remoteAddress = canonicalAddress(accepted.remoteAddress ?? '');
-    this.remotePort = accepted.remotePort ?? 0;
+    this.localAddress = canonicalAddress(accepted?.localAddress ?? '');
+    this.localPort = accepted?.localPort ?? 0;
+    this.remoteAddress = canonicalAddress(accepted?.remoteAddress ?? '');
+    this.remotePort = accepted?.remotePort ?? 0;
   }
 
   start(events: TransportEvents): void {
@@ -133,6 +134,9 @@ export class ThreadTransport implements Transport {
   /** Called for each message from the network thread. `bytes` are valid only during the call. */
   onMessage(message: FromConnection, bytes: Buffer): void {
     switch (message.kind) {
+      case 'opened':
+        if (!this.isClosed) this.#events!.onOpened?.();
+        break;
       case 'secured':
         this.tls = message.session;
         break;

@@ -74,6 +74,19 @@ export function serverTlsOptions(configs: SslConfigs, clientAuth: ClientAuth, re
  * @throws ConfigError
  */
 export function clientTlsContext(configs: SslConfigs, readFile: FileReader, mustTrustItself: boolean): SecureContext {
+  return loadClientTls(configs, readFile, mustTrustItself).context;
+}
+
+/**
+ * Like `clientTlsContext`, but also returns the options of the context as plain data, which can be sent to a thread.
+ *
+ * @throws ConfigError
+ */
+export function loadClientTls(
+  configs: SslConfigs,
+  readFile: FileReader,
+  mustTrustItself: boolean,
+): { readonly context: SecureContext; readonly options: SecureContextOptions } {
   const keys = loadKeyStore(configs, readFile)?.keys ?? [];
   const trusted = loadTrustStore(configs, readFile);
   if (mustTrustItself && trusted !== undefined && !keys.every(({ chain }) => isTrustedChain(chain, trusted))) {
@@ -82,7 +95,8 @@ export function clientTlsContext(configs: SslConfigs, readFile: FileReader, must
     const reason = 'The trust store has no certificate that has signed the one in the key store.';
     throw new ConfigError('ssl.truststore.location', null, '', `${text} ${reason}`);
   }
-  return newContext(contextOptions(configs, keys, trusted));
+  const options = contextOptions(configs, keys, trusted);
+  return { context: newContext(options), options };
 }
 
 function contextOptions(

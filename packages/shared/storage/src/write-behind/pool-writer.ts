@@ -95,7 +95,9 @@ export class PoolWriter implements ChangeWriter {
 
   /** Opens a file, creating it if necessary, and closes it after `use`. */
   async #withFile(path: string, flags: number, use: (fd: number) => Promise<unknown>): Promise<void> {
-    const fd = await this.#disk.withRoomFor(() => openDescriptor(path, modes.O_RDWR | modes.O_CREAT | flags, fileModeOf(path)));
+    const fd = await this.#disk.withRoomFor(() =>
+      openDescriptor(path, modes.O_RDWR | modes.O_CREAT | flags, fileModeOf(path)),
+    );
     try {
       await use(fd);
     } finally {
