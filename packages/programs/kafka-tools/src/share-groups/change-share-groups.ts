@@ -5,7 +5,6 @@ import {
   deleteShareGroupOffsets,
   describeShareGroups,
   listGroups,
-  listShareGroupOffsets,
   type Outcomes,
   onlyResult,
 } from '@skarab/client/admin';
@@ -20,6 +19,7 @@ import { checkPartitions, namedPartitions, newOffsets, printNewOffsets } from '.
 import { formatOffsets, type NewOffset } from '../group-tools/offsets-csv.ts';
 import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
 import { TerseFailure } from '../terse-failure.ts';
+import { readOffsets } from './read-offsets.ts';
 import type { ShareGroupsContext } from './share-groups-options.ts';
 
 const KIND: GroupKind = {
@@ -73,7 +73,7 @@ export async function resetShareOffsets(context: ShareGroupsContext): Promise<vo
   const client = await connectWithTimeout(context);
   await checkInactive(client, groupId);
   const needsCurrent = args.has('all-topics') || args.has('to-current');
-  const current = needsCurrent ? onlyResult(await listShareGroupOffsets(client, [{ groupId }])).offsets : [];
+  const current = needsCurrent ? (await readOffsets(client, groupId, context)).offsets : [];
   const partitions = args.has('topic') ? await namedPartitions(client, args.values('topic')) : current;
   await checkPartitions(client, partitions);
 

@@ -1,17 +1,12 @@
 /** `--list` and `--describe` of `skarab share-groups`. */
 
 import type { ListedShareGroupOffsets, ShareGroupDescription } from '@skarab/client';
-import {
-  allResults,
-  describeShareGroups as describeThem,
-  listGroups,
-  listShareGroupOffsets,
-  onlyResult,
-} from '@skarab/client/admin';
+import { allResults, describeShareGroups as describeThem, listGroups } from '@skarab/client/admin';
 import { columns, tableText, widthOf } from '../columns.ts';
 import { printGroupList } from '../group-tools/print-group-list.ts';
 import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
 import { assignmentText, idsByTopic } from '../group-tools/topic-partitions.ts';
+import { readOffsets } from './read-offsets.ts';
 import type { ShareGroupsContext } from './share-groups-options.ts';
 
 const STATES = ['Stable', 'Dead', 'Empty'] as const;
@@ -27,7 +22,7 @@ export async function describeShareGroups(context: ShareGroupsContext): Promise<
   for (const group of groups) {
     if (args.has('members')) printMembers(group, context);
     else if (args.has('state')) printState(group, context);
-    else printOffsets(onlyResult(await listShareGroupOffsets(client, [group])), context);
+    else printOffsets(await readOffsets(client, group.groupId, context), context);
   }
 }
 
