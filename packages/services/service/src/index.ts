@@ -1,3 +1,4 @@
+export { checkClientPrefix } from './client-prefix.ts';
 export { ForwardingError, forwardRequest, sendToNode } from './forwarding.ts';
 export { GroupWorker, type WorkerRole } from './group-worker.ts';
 export { type InternalTopic, type PreparedTopic, prepareTopic, readTopicConfig } from './internal-topic.ts';

@@ -2,7 +2,7 @@
 import { ConfigError } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { readSettings, withFullName } from '@skarab/config/settings';
-import { PropertyCatalogue, type ServiceCode, type ServiceEnvironment } from '@skarab/service';
+import { checkClientPrefix, PropertyCatalogue, type ServiceCode, type ServiceEnvironment } from '@skarab/service';
 import type { ClusterOptions } from '../host/cluster.ts';
 import { type ConsoleOptions, ConsoleServer } from './console-server.ts';
 import { clusterSettings, consoleSettings } from './console-settings.ts';
@@ -47,6 +47,7 @@ function withPrefix(prefix: string, properties: Properties): Map<string, string>
 }
 
 function buildClusterOptions(properties: Properties, login: string, { clients }: ServiceEnvironment): ClusterOptions {
+  checkClientPrefix(properties);
   const { bootstrapServers, ...settings } = readSettings(clusterSettings, properties);
   const client = new Map([
     ...Object.entries(CLIENT_DEFAULTS),

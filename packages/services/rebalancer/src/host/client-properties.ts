@@ -1,5 +1,5 @@
 /** The properties of the rebalancer's own Kafka clients. */
-import { ConfigError } from '@skarab/base';
+import { checkClientPrefix } from '@skarab/service';
 
 export const CLIENT_PREFIX = 'client.';
 
@@ -11,11 +11,7 @@ export const CLIENT_PREFIX = 'client.';
  * would otherwise be silently ignored.
  */
 export function clientProperties(properties: ReadonlyMap<string, string>): Map<string, string> {
-  const protocol = properties.get('security.protocol') ?? 'PLAINTEXT';
-  if (protocol.trim().toUpperCase() !== 'PLAINTEXT' && !properties.has('client.security.protocol')) {
-    const text = 'security.protocol would have no effect. Give it and the other security properties the prefix client.';
-    throw new ConfigError('security.protocol', protocol, text, text);
-  }
+  checkClientPrefix(properties);
   const own = [...properties].filter(([name]) => name.startsWith(CLIENT_PREFIX) && name !== 'client.id');
   return new Map([
     ['client.id', properties.get('client.id') ?? 'rebalancer'],
