@@ -90,9 +90,16 @@ test('a static member runs on a broker whose streams groups have none, and resta
   const onEvent = (event: StreamsEvent) => void (event.type === 'warning' && warnings.push(event.code));
   const options = { applicationId: 'app', stateDirectory: await scratchDirectory(t), groupInstanceId: 'one', onEvent };
 
+  await using producer = kafka.producer();
+  await producer.send({ topic: 'lines', key: 'a', value: 'word' });
+  const hasCounted = async (): Promise<boolean> =>
+    (await admin.listGroupOffsets('app')).offsets.some(({ topic, offset }) => topic !== 'lines' && offset > 0);
+
+  // The second join reports the state on the disk, which this broker rejects too.
   for (let round = 0; round < 2; round++) {
     await using streams = await startStreams(kafka, wordCount(), options);
     await untilRunning(streams, 4);
+    await until(hasCounted);
   }
   assert.deepEqual(warnings, ['NO_STATIC_MEMBERS', 'NO_STATIC_MEMBERS']);
   assert.equal((await admin.describeStreamsGroups('app')).assignor, null);
