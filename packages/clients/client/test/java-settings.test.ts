@@ -9,8 +9,8 @@ import { consumerSettings } from '../src/settings/consumer-settings.ts';
 import { producerSettings } from '../src/settings/producer-settings.ts';
 
 const TABLES: readonly SettingTable[] = [connectionSettings, producerSettings, consumerSettings];
-/** Defaults that differ on purpose. */
-const OWN_DEFAULTS = new Set(['client.id', 'group.protocol']);
+/** Defaults that differ on purpose. Java's clients fail at once if no bootstrap server resolves; ours retry. */
+const OWN_DEFAULTS = new Set(['bootstrap.resolve.timeout.ms', 'client.id', 'group.protocol']);
 
 test('every property of Java clients is known, with the same default', async (t) => {
   const configs = await recordedOutput(t, new URL('java/ClientConfigs.java', import.meta.url));

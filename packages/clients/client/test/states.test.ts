@@ -178,6 +178,7 @@ test('a share consumer', async () => {
     forEach: [handleOne, 'ok ok no no'],
     acquire: [(c) => c.acquire(), 'ok ok no no'],
     settle: [async (c) => assert.equal(await c.settle(stranger!, 'accept'), false), 'ok ok ok ok'],
+    renew: [async (c) => assert.equal(await c.renew(stranger!), false), 'ok ok ok ok'],
     stalls: [(c) => c.stalls(), 'ok ok ok ok'],
     metrics: [(c) => c.metrics(), 'ok ok ok ok'],
     clientInstanceId: [(c) => c.clientInstanceId(), 'no no no no'],

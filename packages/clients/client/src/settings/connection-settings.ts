@@ -29,7 +29,8 @@ export const connectionSettings = {
   metadataMaxAgeMs: integer('metadata.max.age.ms', 300_000),
   /**
    * How long a new client waits until a name in `bootstrapServers` resolves. Then its calls fail at once with
-   * BOOTSTRAP_UNRESOLVED, as long as none resolves. By default, each call retries until its own timeout.
+   * BOOTSTRAP_UNRESOLVED, as long as none resolves. By default, unlike in Java, each call retries until its own
+   * timeout.
    */
   bootstrapResolveTimeoutMs: integer('bootstrap.resolve.timeout.ms', undefined, 0, Number.MAX_SAFE_INTEGER),
   /** What to do when no known broker can be reached: connect to the bootstrap servers again, or keep trying. */
