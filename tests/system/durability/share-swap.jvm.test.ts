@@ -148,8 +148,10 @@ async function handOver(t: TestContext, { jvm, end }: Setting, servers: readonly
     await reader.acknowledge(rejected, Acknowledge.REJECT);
     left -= 3;
     turns.push({ acquired, ...(await offsets(client)) });
+    // A disconnect releases the remaining records. A kill after it would race with storing their delivery count.
+    if (end === 'kill') await broker.kill();
     client.close();
-    await broker[end]();
+    if (end === 'stop') await broker.stop();
   }
 
   return { dataDir, turns };
