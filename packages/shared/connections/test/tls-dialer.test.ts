@@ -146,10 +146,10 @@ for (const [where, dialerOf] of Object.entries(dialers)) {
       const port = await serve(t, ['127.0.0.1'], { ca: ca.cert, requestCert: true, rejectUnauthorized: true });
       let options: SecureContextOptions = { ca: ca.cert };
       const dialer = dialerOf(() => ({ options, isHostVerified: true }));
-      await assert.rejects(
-        exchangeOver(dialer, { host: '127.0.0.1', port }),
-        /untrusted: TLS error: .*certificate required/,
-      );
+      const alert = /untrusted: TLS error: .*certificate required/;
+      // Node's server drops its alert if the client replies within one turn of its event loop, as a thread can.
+      const refusal = where === 'on the event loop' ? alert : new RegExp(`${alert.source}|closed: `);
+      await assert.rejects(exchangeOver(dialer, { host: '127.0.0.1', port }), refusal);
       options = { ca: ca.cert, ...ca.issue('client') };
       await exchangeOver(dialer, { host: '127.0.0.1', port });
     });
