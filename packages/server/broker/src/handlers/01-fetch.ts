@@ -145,7 +145,7 @@ class FetchCall implements FetchWatcher {
    * read, which made the results outdated.
    */
   #mustComplete = false;
-  #wake: (() => void) | undefined;
+  #resolve: ((response: FetchResponse | Promise<FetchResponse>) => void) | undefined;
 
   constructor(deps: FetchDependencies, context: RequestContext, request: FetchRequest, fetch: FetchContext) {
     this.#deps = deps;
@@ -246,25 +246,27 @@ class FetchCall implements FetchWatcher {
       if (results[index++]?.remote !== undefined) this.#deps.replicas.get(topic!, partition)?.watchers.remove(this);
   }
 
-  /**
-   * Parks the request and releases `results`. The partitions are read again in a microtask after the request is woken.
-   * One write or one fetch of a follower often advances several partitions, and the response then has them all.
-   */
+  /** Parks the request and releases `results`. The partitions are read again when the request completes. */
   #park(results: readonly PartitionReadResult[]): Promise<FetchResponse> {
     for (const result of results) releaseRecords(result);
-    const { promise: woken, resolve: wake } = Promise.withResolvers<void>();
-    this.#wake = wake;
+    const { promise, resolve } = Promise.withResolvers<FetchResponse>();
+    this.#resolve = resolve;
     this.#remoteWait = RemoteWait.of(results, () => this.#forceComplete());
     if (this.#remoteWait !== undefined) this.#unwatchRemote(results);
     const waitMs = this.#remoteWait === undefined ? this.#request.maxWaitMs : this.#deps.remoteWaitMs();
-    this.#parked = this.#deps.purgatory.park(waitMs, wake);
+    this.#parked = this.#deps.purgatory.park(waitMs, () => resolve(this.#complete()));
     if (this.#mustComplete) this.#forceComplete();
-    return woken.then(() => this.#complete());
+    return promise;
   }
 
+  /**
+   * One write, or one fetch of a follower, often advances several partitions. The request reads them in a microtask, so
+   * that its response has them all.
+   */
   onReadable(bytes: number): void {
     this.#readableBytes += bytes;
-    if (this.#readableBytes >= this.#minBytes) this.#forceComplete();
+    if (this.#readableBytes >= this.#minBytes && this.#unpark())
+      this.#resolve!(Promise.resolve().then(() => this.#complete()));
   }
 
   onInvalidated(): void {
@@ -272,8 +274,13 @@ class FetchCall implements FetchWatcher {
   }
 
   #forceComplete(): void {
+    if (this.#unpark()) this.#resolve!(this.#complete());
+  }
+
+  /** Returns true if the request was parked. The caller must then complete it. */
+  #unpark(): boolean {
     this.#mustComplete = true;
-    if (this.#parked?.complete() === true) this.#wake?.();
+    return this.#parked?.complete() === true;
   }
 
   #complete(): FetchResponse | Promise<FetchResponse> {
