@@ -169,11 +169,14 @@ export class PartitionQueue {
     this.#sent.splice(this.#sent.indexOf(batch), 1, ...parts);
   }
 
-  /** Returns the batches that were created at or before `createdAtMs` and whose callers have not been notified. */
-  overdue(createdAtMs: number): ProducerBatch[] {
+  /**
+   * Returns the batches that are at least `timeoutMs` old and whose callers have not been notified. The deadline is the
+   * same sum as the sender's timer uses: a difference may round the other way, and the timer would fire in vain.
+   */
+  overdue(timeoutMs: number, nowMs: number): ProducerBatch[] {
     const { oldest } = this;
-    if (oldest === undefined || oldest.createdAtMs > createdAtMs) return [];
-    return this.all().filter((batch) => !batch.isSettled && batch.createdAtMs <= createdAtMs);
+    if (oldest === undefined || oldest.createdAtMs + timeoutMs > nowMs) return [];
+    return this.all().filter((batch) => !batch.isSettled && batch.createdAtMs + timeoutMs <= nowMs);
   }
 
   all(): ProducerBatch[] {

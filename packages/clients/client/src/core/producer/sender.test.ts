@@ -516,3 +516,14 @@ function runRandom(seed: number): void {
   const stored = new Set(bench.cluster.partitions.flatMap(({ values }) => values));
   for (const value of acknowledged) assert.ok(stored.has(value), `seed ${seed}: ${value} was lost`);
 }
+
+test('expires a batch at exactly the time that it asked to be woken at, whatever the rounding', () => {
+  const random = seededRandom(1);
+  for (let i = 0; i < 100; i++) {
+    const bench = new Bench();
+    bench.nowMs = random.next() * 10_000;
+    bench.write('a');
+    const { wakeAtMs } = bench.sender.step(bench.nowMs);
+    assert.equal(bench.sender.step(wakeAtMs).wakeAtMs, Number.POSITIVE_INFINITY);
+  }
+});

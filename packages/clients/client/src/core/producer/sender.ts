@@ -371,7 +371,7 @@ export class Sender {
   /** Notifies the callers of batches that have taken too long. */
   #expire(queue: PartitionQueue, nowMs: number): void {
     const { deliveryTimeoutMs } = this.#settings;
-    for (const batch of queue.overdue(nowMs - deliveryTimeoutMs)) {
+    for (const batch of queue.overdue(deliveryTimeoutMs, nowMs)) {
       const { attempts, lastError: cause = this.identity === undefined ? this.identityError : undefined } = batch;
       const reason = cause === undefined ? '' : `; the last failure: ${cause.message}`;
       const text = `not acknowledged within ${deliveryTimeoutMs} ms (deliveryTimeoutMs), ${attempts} attempts${reason}`;
