@@ -12,6 +12,9 @@ interface Pending {
   callback: (() => void) | undefined;
 }
 
+/** No correct run sets this many timers without letting time pass. */
+const MAX_TIMERS_PER_INSTANT = 100_000;
+
 export class VirtualClock implements Clock {
   readonly #startMs: number;
   readonly #timers = new PriorityQueue<Pending>(
@@ -21,6 +24,8 @@ export class VirtualClock implements Clock {
   #soon: (() => void)[] = [];
   #elapsedMs = 0;
   #sequence = 0;
+  /** The sequence number of the first timer that was set at the current time. */
+  #firstOfInstant = 0;
 
   /** `startMs` is the initial wall time. */
   constructor(startMs: number) {
@@ -35,8 +40,12 @@ export class VirtualClock implements Clock {
     return this.#elapsedMs;
   }
 
+  /** @throws Error on a livelock. Its stack shows the code that keeps setting timers. */
   after(delayMs: number, callback: () => void): Timer {
     const timer: Pending = { atMs: this.#elapsedMs + Math.max(0, delayMs), sequence: this.#sequence++, callback };
+    // Throw only once, so that the shutdown of the run does not replace the error.
+    if (timer.sequence - this.#firstOfInstant === MAX_TIMERS_PER_INSTANT)
+      throw new Error(`livelock: timers keep setting timers, and the time stays at ${this.#elapsedMs} ms`);
     this.#timers.add(timer);
     return {
       cancel: () => {
@@ -68,6 +77,7 @@ export class VirtualClock implements Clock {
   runNext(): void {
     for (let next = this.#timers.poll(); next !== undefined; next = this.#timers.poll()) {
       if (next.callback === undefined) continue;
+      if (next.atMs > this.#elapsedMs) this.#firstOfInstant = this.#sequence;
       this.#elapsedMs = next.atMs;
       next.callback();
       return;
