@@ -521,7 +521,7 @@ test('expires a batch at exactly the time that it asked to be woken at, whatever
   const random = seededRandom(1);
   for (let i = 0; i < 100; i++) {
     const bench = new Bench();
-    bench.nowMs = random.next() * 10_000;
+    bench.nowMs = Math.exp(10 * random.next());
     bench.write('a');
     const { wakeAtMs } = bench.sender.step(bench.nowMs);
     assert.equal(bench.sender.step(wakeAtMs).wakeAtMs, Number.POSITIVE_INFINITY);
