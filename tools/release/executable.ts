@@ -23,6 +23,7 @@ export const NODE_FLAGS = [
   '--max-semi-space-size=4',
   '--heap-growing-percent=100',
   '--no-allocation-site-pretenuring',
+  '--invocation-count-for-turbofan=500',
 ];
 
 /** Returns the path of Node's own binary for a target. */

@@ -13,6 +13,7 @@ const FLAGS = [
   '--max-semi-space-size=4',
   '--heap-growing-percent=100',
   '--no-allocation-site-pretenuring',
+  '--invocation-count-for-turbofan=500',
 ];
 const isSource = import.meta.url.endsWith('.ts');
 const program = new URL(isSource ? './main.ts' : './skarab.mjs', import.meta.url);
@@ -22,7 +23,7 @@ if (major < 22 || (major === 22 && minor < 15)) {
   process.stderr.write(`skarab needs Node.js 22.15 or later; this is ${process.version}\n`);
   process.exitCode = 1;
 } else if (process.platform === 'win32' || process.execve === undefined) {
-  // This platform or version has no `execve`. Continue without the flags, which only save memory.
+  // This platform or version has no `execve`. Continue without the flags, which only save memory and CPU time.
   void import(program.href);
 } else {
   const args = [...process.execArgv, ...FLAGS, fileURLToPath(program), ...process.argv.slice(2)];
