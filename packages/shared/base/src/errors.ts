@@ -102,6 +102,15 @@ export class CorruptDataError extends KafkaError {
 /** The bytes are intact, but have a type or a version that this software does not know. */
 export class UnknownFormatError extends CorruptDataError {}
 
+/** A newer Skarab has written the data. This is no `CorruptDataError`, because the data must not be repaired. */
+export class NewerFormatError extends KafkaError {
+  override readonly name = 'NewerFormatError';
+
+  constructor(message: string) {
+    super('NEWER_FORMAT', message);
+  }
+}
+
 /** A failed I/O operation. `errno` is the platform's name (ENOSPC, EACCES, EIO …). */
 export class StorageError extends KafkaError {
   override readonly name = 'StorageError';

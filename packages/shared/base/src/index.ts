@@ -20,6 +20,7 @@ export {
   ConfigError,
   CorruptDataError,
   KafkaError,
+  NewerFormatError,
   StateError,
   StorageError,
   stackOf,
@@ -27,6 +28,14 @@ export {
   UnknownFormatError,
 } from './errors.ts';
 export { type BackoffSettings, backoffMs, ExponentialBackoff } from './exponential-backoff.ts';
+export {
+  checkVersion,
+  checkVersionPrefix,
+  isNewerVersion,
+  parseVersioned,
+  versionInPrefix,
+} from './format-version.ts';
+export { FORMATS, type FormatId } from './formats.ts';
 export { freeMemory } from './free-memory.ts';
 export { getOrInsert } from './get-or-insert.ts';
 export { memoryShare, NODES_ON_HOST_VARIABLE, nodesOnHost } from './host-share.ts';
