@@ -5,6 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { RESTORE_LEADER_EPOCH, RESTORE_TOPIC_ID } from '@skarab/config';
 import { startCluster } from '@skarab/testing';
 import { eventually } from '../../../../tests/harness/eventually.ts';
+import { newerVersionOf } from '../../../../tests/harness/formats.ts';
 import { connect, newBucket, padded, TIERED, TOPIC } from './tiered-stage.ts';
 
 type Bucket = ReturnType<typeof newBucket>;
@@ -117,6 +118,16 @@ test('says which offsets are missing, and deletes nothing before them', async (t
   assert.match(stdout, /problem: no segment has the offsets 1 to 1; restore them/);
   assert.match(stdout, /problem: .*00002-.*\.log or its indexes are missing/);
   assert.deepEqual([await fresh.offset('earliest'), await fresh.offset('latest')], [0, 4]);
+});
+
+test('creates nothing if a manifest has a newer version, and does not advise moving it away', async (t) => {
+  const bucket = await bucketWithFourRecords(t);
+  const [path, { json, message }] = [bucket.paths('.rsm-manifest')[3]!, newerVersionOf('segment-manifest')];
+  writeFileSync(path, json(readFileSync(path, 'utf8')));
+  const fresh = await newCluster(bucket);
+  const { code, stderr } = await fresh.run('rebuild-tiered', '--create-topics', '--timeout-ms', '1');
+  assert.match(stderr.replace(/\s+/g, ' '), message);
+  assert.deepEqual([code, (await fresh.admin.listTopics()).some(({ name }) => name === TOPIC)], [1, false]);
 });
 
 test('leaves a partition closed while a manifest is damaged, and finishes when it is run again', async (t) => {

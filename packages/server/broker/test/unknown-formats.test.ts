@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { encodeSnapshot } from '@skarab/log';
 import { buildBatch, buildControlBatch, type ControlRecordType, iterateBatches } from '@skarab/records';
 import { MemoryStorage } from '@skarab/storage';
+import { newerVersionOf } from '../../../../tests/harness/formats.ts';
 import { startInMemoryNode } from './in-memory-node.ts';
 
 const METADATA = '/data/a/__cluster_metadata-0';
@@ -128,6 +129,26 @@ for (const [path, content] of Object.entries(FILES)) {
     const storage = await usedStorage();
     storage.replaceFile(path, Buffer.from(content));
     await assertRejectedUntouched(storage, ' 2', path);
+  });
+}
+
+const [SIZES, OPENED, COMMITTED] = [
+  newerVersionOf('log-sizes'),
+  newerVersionOf('opening-time'),
+  newerVersionOf('committed-offset'),
+];
+
+for (const [path, content, { message }] of [
+  ['/data/b/.skarab_logs', SIZES.json('{}'), SIZES],
+  ['/data/b/.skarab_opened', OPENED.prefix, OPENED],
+  [`${METADATA}/committed-offset`, COMMITTED.prefix, COMMITTED],
+] as const) {
+  test(`stops untouched at a newer version of ${path}`, async () => {
+    const storage = await usedStorage();
+    storage.replaceFile(path, Buffer.from(content));
+    const before = checksums(storage);
+    await assert.rejects(async () => (await start(storage)).stop(), message);
+    assert.deepEqual(checksums(storage), before);
   });
 }
 

@@ -14,6 +14,7 @@ import type { Storage } from '@skarab/storage';
 
 /**
  * @throws StateError for an unknown file version, record or feature level.
+ * @throws NewerFormatError for a newer version of a file that only Skarab has.
  * @throws StorageError if a file cannot be read.
  */
 export function checkKnownFormats(storage: Storage, directory: string, config: BrokerConfig): void {

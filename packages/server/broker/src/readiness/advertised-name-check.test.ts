@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { silentLogger } from '@skarab/base';
 import { ManualClock } from '@skarab/base/testing';
 import { MemoryStorage } from '@skarab/storage';
+import { assertFrozen, newerVersionOf, sampleOf } from '../../../../../tests/harness/formats.ts';
 import { AdvertisedNameCheck } from './advertised-name-check.ts';
 
 interface Start {
@@ -18,8 +19,7 @@ interface Start {
  * Returns a function that starts a node, always on the same disk, and resolves with the seconds that it waits and its
  * reasons.
  */
-function machine() {
-  const storage = new MemoryStorage();
+function machine(storage = new MemoryStorage()) {
   storage.makeDirectory('/data');
 
   return async ({ address, dns = () => address, isNewCluster = false, hosts = ['pod'] }: Start) => {
@@ -95,4 +95,16 @@ test('a name that never leads to this machine delays only one start', async () =
 
 test('a node does not wait for IP addresses or localhost', async () => {
   assert.equal((await machine()({ address: '10.0.0.1', hosts: ['192.0.2.1', '::1', 'localhost'] })).seconds, 0);
+});
+
+test('a node uses the frozen sample of its addresses, and replaces a newer version', async () => {
+  const [storage, path] = [new MemoryStorage(), '/data/advertised-addresses'];
+  const start = machine(storage);
+  const secondsWith = async (text: string): Promise<number> => {
+    storage.replaceFile(path, Buffer.from(text));
+    return (await start({ address: '10.0.0.1' })).seconds;
+  };
+  assert.equal(await secondsWith(`${newerVersionOf('advertised-addresses').prefix}\npod 10.0.0.1\n`), 35);
+  assertFrozen('advertised-addresses', Buffer.from(storage.readFile(path)!).toString());
+  assert.equal(await secondsWith(sampleOf('advertised-addresses', 'v1')), 0);
 });

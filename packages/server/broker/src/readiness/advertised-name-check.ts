@@ -12,7 +12,7 @@
 import { Buffer } from 'node:buffer';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import type { Clock, Logger } from '@skarab/base';
+import { type Clock, isNewerVersion, type Logger, versionInPrefix } from '@skarab/base';
 import { type AddressLookup, lookUpAddresses } from '@skarab/connections';
 import type { Storage } from '@skarab/storage';
 
@@ -142,6 +142,7 @@ export class AdvertisedNameCheck {
   #read(): Map<string, string> {
     const { storage, directory } = this.#options;
     const text = Buffer.from(storage.readFile(`${directory}/${FILE}`) ?? []).toString();
+    if (isNewerVersion('advertised-addresses', versionInPrefix(text))) return new Map();
     return new Map(Array.from(text.matchAll(/^(\S+) (\S+)$/gm), ([, name, resolution]) => [name!, resolution!]));
   }
 }

@@ -9,9 +9,11 @@
  * Example: `{"version":0,"brokerEpoch":17,"logs":{"orders-0":[1048576,34,0]}}`.
  */
 import { Buffer } from 'node:buffer';
+import { FORMATS, parseVersioned } from '@skarab/base';
+import { SUMMARIES_FILE } from './file-names.ts';
 import type { LogState } from './log-state.ts';
 
-const VERSION = 0;
+const VERSION = FORMATS['log-sizes'].version;
 
 /**
  * Three numbers about a log: the total size of its `.log` files, the total size of its `.txnindex` files, and its
@@ -31,13 +33,23 @@ export function encodeSummaries(brokerEpoch: number, logs: ReadonlyMap<string, L
 /**
  * Returns the summaries by log name. Returns an empty map if the file is damaged, or was written at a different
  * shutdown.
+ *
+ * @throws NewerFormatError
  */
-export function decodeSummaries(bytes: Uint8Array | null, brokerEpoch: number): ReadonlyMap<string, LogSummary> {
+export function decodeSummaries(
+  bytes: Uint8Array | null,
+  brokerEpoch: number,
+  path = SUMMARIES_FILE,
+): ReadonlyMap<string, LogSummary> {
   try {
-    const found = JSON.parse(Buffer.from(bytes ?? []).toString());
-    if (found?.version !== VERSION || found.brokerEpoch !== brokerEpoch) return new Map();
+    const found = parseVersioned<Record<string, unknown> | null>(
+      'log-sizes',
+      Buffer.from(bytes ?? []).toString(),
+      path,
+    );
+    if (found?.['version'] !== VERSION || found['brokerEpoch'] !== brokerEpoch) return new Map();
     return new Map(
-      Object.entries(found.logs ?? {}).filter((entry): entry is [string, LogSummary] => isSummary(entry[1])),
+      Object.entries(found['logs'] ?? {}).filter((entry): entry is [string, LogSummary] => isSummary(entry[1])),
     );
   } catch (error) {
     if (error instanceof SyntaxError) return new Map();

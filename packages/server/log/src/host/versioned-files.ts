@@ -1,4 +1,6 @@
 /** Lists the files of a log directory that state the version of their format, each with its decoder. */
+import { Buffer } from 'node:buffer';
+import { checkVersionPrefix } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
 import { decodeEpochs, decodeOffsets, decodePartitionMetadata } from '../core/checkpoint-text.ts';
 import {
@@ -6,16 +8,19 @@ import {
   LEADER_EPOCH_CHECKPOINT,
   LOG_START_OFFSET_CHECKPOINT,
   META_PROPERTIES,
+  OPENED_FILE,
   PARTITION_METADATA,
   parseLogDirectoryName,
   RECOVERY_POINT_CHECKPOINT,
   REPLICATION_OFFSET_CHECKPOINT,
   SNAPSHOT_SUFFIX,
+  SUMMARIES_FILE,
 } from '../core/file-names.ts';
+import { decodeSummaries } from '../core/log-summary.ts';
 import { decodeMetaProperties } from '../core/meta-properties.ts';
 import { decodeSnapshot } from '../core/producer-snapshot.ts';
 
-/** @throws UnknownFormatError for an unknown version, and CorruptDataError for damage. */
+/** @throws UnknownFormatError or NewerFormatError for an unknown version, and CorruptDataError for damage. */
 type Decoder = (bytes: Uint8Array, path: string) => unknown;
 
 const DECODERS: ReadonlyMap<string, Decoder> = new Map<string, Decoder>([
@@ -26,6 +31,8 @@ const DECODERS: ReadonlyMap<string, Decoder> = new Map<string, Decoder>([
   [CLEANER_OFFSET_CHECKPOINT, decodeOffsets],
   [LEADER_EPOCH_CHECKPOINT, decodeEpochs],
   [PARTITION_METADATA, decodePartitionMetadata],
+  [SUMMARIES_FILE, (bytes, path) => decodeSummaries(bytes, -1, path)],
+  [OPENED_FILE, (bytes, path) => checkVersionPrefix('opening-time', Buffer.from(bytes).toString(), path)],
 ]);
 
 /**

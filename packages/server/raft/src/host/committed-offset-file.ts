@@ -14,7 +14,7 @@
  * contains the word `unknown` instead.
  */
 import { Buffer } from 'node:buffer';
-import { StateError } from '@skarab/base';
+import { checkVersionPrefix, StateError } from '@skarab/base';
 import type { Storage, StorageFile } from '@skarab/storage';
 
 const UNKNOWN = 'unknown\n';
@@ -31,6 +31,12 @@ const pathIn = (directory: string): string => `${directory}/committed-offset`;
 export async function markLogAsLost(storage: Storage, directory: string): Promise<void> {
   storage.makeDirectory(directory);
   await storage.replaceFileDurably(pathIn(directory), Buffer.from(UNKNOWN));
+}
+
+/** @throws NewerFormatError */
+export function checkCommittedOffsetVersion(storage: Storage, directory: string): void {
+  const path = pathIn(directory);
+  checkVersionPrefix('committed-offset', Buffer.from(storage.readFile(path) ?? []).toString(), path);
 }
 
 export class CommittedOffsetFile {

@@ -5,6 +5,7 @@ import type { Storage } from '@skarab/storage';
 import { committedBatch } from '../core/committed-batch.ts';
 import { decodeElectionState, QUORUM_STATE_FILE } from '../core/election-state.ts';
 import { parseSnapshotFileName } from '../core/offset-and-epoch.ts';
+import { checkCommittedOffsetVersion } from './committed-offset-file.ts';
 import { messagesOf, readBatches } from './snapshot-files.ts';
 
 const SEGMENT = /^\d{20}\.log$/;
@@ -14,6 +15,7 @@ const SEGMENT = /^\d{20}\.log$/;
  * after it. The rest of a damaged file is skipped, because recovery decides about damage.
  *
  * @throws UnknownFormatError with the file, if the election state, a control record or `visit` finds an unknown format.
+ * @throws NewerFormatError
  * @throws StorageError if a file cannot be read.
  */
 export function visitStoredValues(
@@ -22,6 +24,7 @@ export function visitStoredValues(
   visit: (value: Uint8Array, file: string) => void,
 ): void {
   if (storage.status(directory) === null) return;
+  checkCommittedOffsetVersion(storage, directory);
   const names = storage
     .list(directory)
     .map(({ name }) => name)

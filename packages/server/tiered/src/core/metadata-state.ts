@@ -10,14 +10,14 @@
  *
  * Source: RemoteLogMetadataCache. JVM Kafka has no snapshots, and reads the whole topic at each start.
  */
-import { getOrInsert, readUint32, type Uuid, writeInt32 } from '@skarab/base';
+import { FORMATS, getOrInsert, readUint32, type Uuid, writeInt32 } from '@skarab/base';
 import { Reader, Writer } from '@skarab/protocol';
 import { crc32c } from '@skarab/records';
 import { decodeSegmentEvent, type SegmentEvent } from './metadata-records.ts';
 import { keyOf, SegmentState, type TopicIdPartition } from './remote-segment.ts';
 import { SegmentTable } from './segment-table.ts';
 
-const SNAPSHOT_VERSION = 1;
+const SNAPSHOT_VERSION = FORMATS['remote-log-snapshot'].version;
 const CRC_SIZE = 4;
 
 export class MetadataState {

@@ -5,7 +5,7 @@
  * A segment counts as complete if it has a manifest, because the manifest is stored last and deleted first. The
  * manifest contains all of the segment's metadata.
  */
-import { ConcurrencyLimit, getOrInsert, KafkaError, type Uuid } from '@skarab/base';
+import { ConcurrencyLimit, getOrInsert, KafkaError, NewerFormatError, type Uuid } from '@skarab/base';
 import { ObjectStoreError } from '@skarab/object-store';
 import { lastEpochOf } from '../core/lost-history.ts';
 import { type RemoteSegment, SegmentState } from '../core/remote-segment.ts';
@@ -150,7 +150,8 @@ async function planPartition(
       if (objectCount < OBJECTS_PER_SEGMENT)
         problems.push(`${logKey} or its indexes are missing, so consumers stop there`);
     } catch (error) {
-      if (error instanceof ObjectStoreError || !(error instanceof KafkaError)) throw error;
+      if (error instanceof ObjectStoreError || error instanceof NewerFormatError || !(error instanceof KafkaError))
+        throw error;
       if (await store.has(manifestKey!, signal))
         problems.push(`${error.message}; restore it, or move it out of the store`);
     }

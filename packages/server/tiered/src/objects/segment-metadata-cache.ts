@@ -1,11 +1,18 @@
 /** Loads, verifies and caches the manifests and indexes of segments. */
 import { Buffer } from 'node:buffer';
-import { type Clock, ConcurrencyLimit } from '@skarab/base';
+import { type Clock, ConcurrencyLimit, NewerFormatError } from '@skarab/base';
 import { ObjectStoreError } from '@skarab/object-store';
 import type { Bucket } from './bucket.ts';
 import { LoadingCache } from './cache/loading-cache.ts';
 import { decrypt, IV_SIZE, type KeyRing, TAG_SIZE } from './format/encryption.ts';
-import { decodeManifest, decodeSummary, INDEX_KINDS, MAX_MANIFEST_SIZE, type Manifest } from './format/manifest.ts';
+import {
+  checkManifestVersion,
+  decodeManifest,
+  decodeSummary,
+  INDEX_KINDS,
+  MAX_MANIFEST_SIZE,
+  type Manifest,
+} from './format/manifest.ts';
 import { buildObjectKeys, type ObjectKeys } from './format/object-keys.ts';
 import { checksumOf } from './format/pieces.ts';
 import type { IndexKind, NamedSegment, SegmentSummary, StoredSegment, StoreStats } from './segment-store.ts';
@@ -146,9 +153,11 @@ export class SegmentMetadataCache {
     const pieces: Uint8Array[] = [];
     await this.#bucket.read(keys.manifest, 0, MAX_MANIFEST_SIZE, (piece) => pieces.push(new Uint8Array(piece)));
     try {
-      return decode(Buffer.concat(pieces));
+      const bytes = Buffer.concat(pieces);
+      checkManifestVersion(bytes, keys.manifest);
+      return decode(bytes);
     } catch (error) {
-      if (error instanceof ObjectStoreError) throw error;
+      if (error instanceof ObjectStoreError || error instanceof NewerFormatError) throw error;
       throw this.#bucket.damaged(
         keys.manifest,
         error instanceof SyntaxError ? 'it is not JSON' : (error as Error).message,

@@ -5,7 +5,9 @@
  * inside that field.
  * Source: io.aiven.kafka.tieredstorage.manifest.SegmentManifestV1.
  */
+
 import { Buffer } from 'node:buffer';
+import { checkVersion } from '@skarab/base';
 import type { IndexKind, SegmentSummary, StoredSegment } from '../segment-store.ts';
 import { decodeChunkSizes, encodeChunkSizes } from './chunk-sizes.ts';
 import { type DataKey, IV_SIZE, TAG_SIZE, type WrappedKey } from './encryption.ts';
@@ -104,6 +106,19 @@ export function encodeManifest(
 }
 
 type Fields = Readonly<Record<string, unknown>>;
+
+/**
+ * The checksums have a version of their own, because Aiven's plugin reads only manifests of version 1.
+ *
+ * @throws NewerFormatError
+ * @throws SyntaxError
+ */
+export function checkManifestVersion(bytes: Buffer, key: string): void {
+  const { version, remoteLogSegmentMetadata } = fieldsOf(JSON.parse(bytes.toString()));
+  // Anything but a number is damage.
+  for (const found of [version, fieldsOf(fieldsOf(remoteLogSegmentMetadata)['crc32c'])['version']])
+    if (/^\d+$/.test(String(found))) checkVersion('segment-manifest', found, key);
+}
 
 /**
  * Decodes the manifest fields that describe the segment's records. Aiven's plugin writes the same fields. Throws if

@@ -1,5 +1,5 @@
 /** The calls between the event loop and a thread of the segment store, and the errors that they carry. */
-import { ConfigError, type FileRegion, type LogFields } from '@skarab/base';
+import { ConfigError, type FileRegion, type LogFields, NewerFormatError } from '@skarab/base';
 import type { SegmentContent } from '@skarab/log';
 import { ObjectStoreError } from '@skarab/object-store';
 import { defaultErrorCodec, type ErrorCodec } from '@skarab/threads/calls';
@@ -71,6 +71,7 @@ export interface EventLoopMethods {
 type EncodedError = { readonly message: string } & (
   | { readonly kind: 'store'; readonly code: ObjectStoreError['code'] }
   | { readonly kind: 'damage' }
+  | { readonly kind: 'newer' }
   | { readonly kind: 'config'; readonly option: string; readonly value: string | null }
 );
 
@@ -79,6 +80,7 @@ export const storeErrors: ErrorCodec<EncodedError | ReturnType<typeof defaultErr
   encode(error) {
     if (error instanceof ObjectStoreError) return { kind: 'store', message: error.message, code: error.code };
     if (error instanceof DamagedSegmentError) return { kind: 'damage', message: error.message };
+    if (error instanceof NewerFormatError) return { kind: 'newer', message: error.message };
     if (error instanceof ConfigError)
       return { kind: 'config', message: error.message, option: error.option, value: error.value };
     return defaultErrorCodec.encode(error);
@@ -86,6 +88,7 @@ export const storeErrors: ErrorCodec<EncodedError | ReturnType<typeof defaultErr
   decode(encoded) {
     if (encoded.kind === 'store') return new ObjectStoreError(encoded.code, encoded.message);
     if (encoded.kind === 'damage') return new DamagedSegmentError(encoded.message);
+    if (encoded.kind === 'newer') return new NewerFormatError(encoded.message);
     if (encoded.kind === 'config') return new ConfigError(encoded.option, encoded.value, '', encoded.message);
     return defaultErrorCodec.decode(encoded);
   },

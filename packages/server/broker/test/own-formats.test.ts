@@ -1,0 +1,22 @@
+/** The files that only Skarab has. `unknown-formats.test.ts` has their newer versions. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { MemoryStorage } from '@skarab/storage';
+import { assertFrozen, sampleOf } from '../../../../tests/harness/formats.ts';
+import { startInMemoryNode } from './in-memory-node.ts';
+
+const COMMITTED = '/data/__cluster_metadata-0/committed-offset';
+const withoutDigits = (text: string): string => text.replace(/\d/g, '0');
+
+test('a node writes the frozen formats, and stops if the frozen committed offset is beyond its log', async () => {
+  const storage = new MemoryStorage();
+  const start = () => startInMemoryNode('/data', { 'log.dirs': '/data' }, { storage });
+  const read = (path: string): string => Buffer.from(storage.readFile(path)!).toString();
+  const node = await start();
+  assertFrozen('opening-time', read('/data/.skarab_opened'), withoutDigits);
+  await node.stop();
+  assertFrozen('committed-offset', read(COMMITTED), withoutDigits);
+
+  storage.replaceFile(COMMITTED, Buffer.from(sampleOf('committed-offset', 'v1')));
+  await assert.rejects(start(), /it was committed up to 123456,/);
+});
