@@ -3,8 +3,8 @@ import { Buffer } from 'node:buffer';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
-import { type Clock, ConcurrencyLimit, type Random } from '@skarab/base';
-import type { Database, Engine, ProcessIdentity, TableWrite } from './engine.ts';
+import { type Clock, ConcurrencyLimit, FORMATS, type Random } from '@skarab/base';
+import { CorruptedStateError, type Database, type Engine, type ProcessIdentity, type TableWrite } from './engine.ts';
 import { openSqlite } from './open-sqlite.ts';
 import { pack, SqliteTable, sqliteError } from './sqlite-table.ts';
 import { type PackedWrite, SqliteThread } from './sqlite-thread.ts';
@@ -41,7 +41,11 @@ export class SqliteEngine implements Engine {
 
     try {
       await mkdir(this.#directory.path, { recursive: true, mode: 0o700 });
-      const found = new Map((await this.#thread.run({ kind: 'open', path, tables: names.map(sqlName) })).checkpoints);
+      const { version } = FORMATS['streams-state'];
+      const opened = await this.#thread.run({ kind: 'open', path, tables: names.map(sqlName), version });
+      if (opened.newerVersion !== undefined)
+        throw new CorruptedStateError(`${path} has version ${opened.newerVersion}, which a newer Skarab has written`);
+      const found = new Map(opened.checkpoints);
       const database = openSqlite(path);
       reader = database;
 

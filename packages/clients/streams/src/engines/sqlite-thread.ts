@@ -17,7 +17,7 @@ import { CallableThread, transferring } from '@skarab/threads/calls';
 
 /** A request to the SQLite thread. Table names are already encoded as SQL names. */
 export type Job =
-  | { readonly kind: 'open'; readonly path: string; readonly tables: readonly string[] }
+  | { readonly kind: 'open'; readonly path: string; readonly tables: readonly string[]; readonly version: number }
   | { readonly kind: 'write'; readonly path: string; readonly writes: readonly PackedWrite[] };
 
 export interface PackedWrite {
@@ -27,6 +27,8 @@ export interface PackedWrite {
 }
 
 interface Outcome {
+  /** The version of a file that was not opened, because it is newer than the job's. */
+  readonly newerVersion?: number;
   readonly checkpoints?: [table: string, checkpoint: string][];
   readonly error?: { readonly message: string; readonly errcode: number | undefined };
 }
@@ -52,7 +54,7 @@ const threadCode = {
         database.exec('PRAGMA busy_timeout = 10000; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL');
         database.exec('PRAGMA wal_autocheckpoint = 0; PRAGMA journal_size_limit = 16777216; PRAGMA cache_size = -8192');
         database.exec('BEGIN IMMEDIATE');
-        if (job.kind === 'open') outcome = this.open(database, job.tables);
+        if (job.kind === 'open') outcome = this.open(database, job.tables, job.version);
         else for (const write of job.writes) this.write(database, write);
         database.exec('COMMIT; PRAGMA wal_checkpoint(RESTART)');
       } catch (error) {
@@ -65,7 +67,9 @@ const threadCode = {
     });
   },
 
-  open(database: DatabaseSync, tables: readonly string[]): Outcome {
+  open(database: DatabaseSync, tables: readonly string[], version: number): Outcome {
+    const found = Number(database.prepare('PRAGMA user_version').get()!['user_version']);
+    if (found > version) return { newerVersion: found };
     database.exec('CREATE TABLE IF NOT EXISTS checkpoints (name TEXT PRIMARY KEY, checkpoint TEXT NOT NULL)');
     const rows = database.prepare('SELECT * FROM checkpoints').all() as { name: string; checkpoint: string }[];
     for (const { name } of rows)

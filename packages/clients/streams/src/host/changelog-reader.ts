@@ -24,6 +24,7 @@
 import { TimeSlice } from '@skarab/base';
 import type { Cluster, ConsumerOptions } from '@skarab/client';
 import { type AssignedPartition, nameOf, PartitionReader } from '@skarab/client/internal';
+import { checkRecordVersion } from '../core/formats/record-version.ts';
 import { readTimesRecord } from '../core/formats/saved-times.ts';
 import { changelogApplier } from '../core/state/changelog-applier.ts';
 import { sourceFilter } from '../core/task/source-filter.ts';
@@ -316,6 +317,7 @@ export class ChangelogReader {
     try {
       for (const record of records) {
         if (record.offset >= endOffset) break;
+        checkRecordVersion(record);
         const saved = readTimesRecord(record);
         if (saved === undefined) apply(record);
         else times = saved;

@@ -6,7 +6,7 @@
  * registry. The host sends the calls that `step` returns, and calls `step` again after each outcome.
  * Source: org.apache.kafka.clients.consumer.internals.AbstractCoordinator; KIP-345.
  */
-import { CorruptDataError, type ExponentialBackoff, type KafkaError } from '@skarab/base';
+import { CorruptDataError, type ExponentialBackoff, type KafkaError, NewerFormatError } from '@skarab/base';
 import {
   ApiError,
   ErrorCode,
@@ -45,7 +45,7 @@ export interface MembershipSettings {
 
 /**
  * Defines the data that the members of one kind of group exchange. If `onJoined` or `onAssigned` throws
- * `CorruptDataError`, the join counts as failed, as in the Java client.
+ * `CorruptDataError` or `NewerFormatError`, the join counts as failed, as in the Java client.
  */
 export interface GroupProtocol {
   /**
@@ -250,7 +250,7 @@ export class ClassicMembership {
     try {
       work();
     } catch (error) {
-      if (!(error instanceof CorruptDataError)) throw error;
+      if (!(error instanceof CorruptDataError || error instanceof NewerFormatError)) throw error;
       this.fail(error, nowMs);
     }
   }

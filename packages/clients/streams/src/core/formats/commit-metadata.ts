@@ -8,7 +8,7 @@
  * windows, which Java reads, take that form only as a last resort.
  */
 import { Buffer } from 'node:buffer';
-import { CorruptDataError } from '@skarab/base';
+import { CorruptDataError, checkVersion } from '@skarab/base';
 import { FieldReader, FieldWriter } from './fields.ts';
 import { murmur3 } from './murmur3.ts';
 
@@ -31,6 +31,9 @@ export const WATERMARK = '#watermark';
 export const TIMED_OFFSET = '#timed';
 /** The name of the entry that repeats the offset. It shows whether Java, which keeps all entries, has gone on since. */
 export const OWN_OFFSET = '#offset';
+
+/** The name of the entry with the version of our own entries. The first version has none. */
+const VERSION = '#version';
 
 const NONE: CommitMetadata = { partitionTimeMs: -1, times: [] };
 
@@ -95,6 +98,8 @@ export function isForeignMetadata(text: string): boolean {
 /**
  * Parses the metadata of a committed offset. Metadata from another program, such as an offset reset tool, yields no
  * timestamps.
+ *
+ * @throws NewerFormatError
  */
 export function readCommitMetadata(text: string): CommitMetadata {
   const reader = new FieldReader(Buffer.from(text, 'base64'));
@@ -105,6 +110,7 @@ export function readCommitMetadata(text: string): CommitMetadata {
     const times: [string, number][] = [];
     for (let count = reader.remaining > 0 ? reader.integer(4) : 0; count > 0; count--)
       times.push([reader.text(), reader.integer(8)]);
+    checkVersion('streams-commit', times.find(([name]) => name === VERSION)?.[1], "the application's committed times");
     while (reader.remaining > 0) {
       const timeMs = reader.integer(8);
       for (let count = reader.integer(4); count > 0; count--) times.push([nameOfHash(reader.raw(HASH_SIZE)), timeMs]);

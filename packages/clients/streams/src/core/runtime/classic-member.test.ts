@@ -8,6 +8,7 @@ import {
   newMetadataResponse,
   newSyncGroupResponse,
 } from '@skarab/protocol';
+import { newerVersionOf } from '../../../../../../tests/harness/formats.ts';
 import { ClassicMember } from './classic-member.ts';
 import { decodeTaskSubscription, encodeTaskAssignment, type TaskAssignment } from './classic-protocol.ts';
 
@@ -92,4 +93,13 @@ test('does not run the tasks that its predecessor had in another topology, and j
   join(2, { incarnation: 'before', topology: 'other', active: ['0_0', '0_1'] });
   assert.equal(member.target.length, 1);
   assert.notEqual(join(3, {}), undefined);
+});
+
+test('fails at an assignment of a newer version', () => {
+  const { member, join, rebalance } = joined();
+  const { version, message } = newerVersionOf('streams-assignment');
+  rebalance();
+  join(2, { version } as Partial<TaskAssignment>);
+  member.step(1000);
+  assert.match(String(member.error), message);
 });

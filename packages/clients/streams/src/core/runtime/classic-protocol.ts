@@ -6,7 +6,7 @@
  * change of that JSON needs a new `PROTOCOL_NAME`.
  */
 import { Buffer } from 'node:buffer';
-import { CorruptDataError } from '@skarab/base';
+import { CorruptDataError, NewerFormatError, parseVersioned } from '@skarab/base';
 import {
   decodeAssignmentData,
   decodeSubscription,
@@ -97,10 +97,15 @@ export function decodeTaskAssignment(bytes: Uint8Array): TaskAssignment {
 
 function parse<Message>(userData: Uint8Array | null, lists: readonly (keyof Message)[]): Message {
   try {
-    const message = JSON.parse(Buffer.from(userData ?? []).toString()) as Message;
+    const message = parseVersioned<Message>(
+      'streams-assignment',
+      Buffer.from(userData ?? []).toString(),
+      "another member's message",
+    );
     if (lists.every((name) => Array.isArray(message[name]))) return message;
-  } catch {
+  } catch (error) {
     // The error below says more than JSON's.
+    if (error instanceof NewerFormatError) throw error;
   }
   throw new CorruptDataError(`a member of the group has sent data that is not of the protocol ${PROTOCOL_NAME}`);
 }

@@ -6,6 +6,7 @@
  * It is in a header, which Java passes on and otherwise ignores.
  */
 import { NO_BYTES, timestampOf, withTimestamp } from '../formats/fields.ts';
+import { checkRecordVersion } from '../formats/record-version.ts';
 import { MAX_STEP_MS } from './partition-time.ts';
 import type { TaskContext } from './task-context.ts';
 import type { Header, InputRecord, TaskPorts } from './task-ports.ts';
@@ -14,8 +15,9 @@ const HEADER = '__streams.sort';
 const isSortTime = ({ key }: Header): boolean => key === HEADER;
 
 /** Returns the record's sort time, or -1 if Java or an earlier topology has written it. */
-export function sortTimeOf({ headers }: InputRecord): number {
-  const value = headers.findLast(isSortTime)?.value;
+export function sortTimeOf(record: InputRecord): number {
+  checkRecordVersion(record);
+  const value = record.headers.findLast(isSortTime)?.value;
   return value?.length === 8 ? timestampOf(value) : -1;
 }
 
