@@ -5,7 +5,7 @@
 import type { Admin } from '@skarab/client';
 import { createKafka, internalTopic, type MirrorContext } from './clients.ts';
 import type { Side } from './core/client-properties.ts';
-import { decodeJson, encodeJson } from './core/formats.ts';
+import { decodeVersioned, encodeJson } from './core/formats.ts';
 import { createReplicationPolicy } from './core/selection.ts';
 import type { sourceSettings } from './core/settings.ts';
 import { type FollowerContext, TopicFollower } from './topic-follower.ts';
@@ -43,11 +43,12 @@ export class FlowStateReader implements AsyncDisposable {
 
   /** With the side `source`, it reads the state of the opposite flow. */
   constructor(context: FollowerContext, side: Side = 'target') {
+    const topic = stateTopicOf(context, side);
     this.#follower = new TopicFollower(context, {
       side,
-      topic: stateTopicOf(context, side),
+      topic,
       apply: ({ value }) => {
-        this.#state = decodeJson(value);
+        this.#state = decodeVersioned('flow-state', value, topic);
       },
     });
   }

@@ -2,7 +2,14 @@
 export { createAdmin, createKafka, fetchOffsets, hasCode } from './clients.ts';
 export { CheckpointStore, isValid, nameOf, replaces } from './core/checkpoint-plan.ts';
 export { clientProperties, isConnectionProperty, readsCommitted, type Side } from './core/client-properties.ts';
-export { decodeCheckpoint, decodeJson, encodeRuns, type TopicIds, toProduced } from './core/formats.ts';
+export {
+  decodeCheckpoint,
+  decodeJson,
+  decodeVersioned,
+  encodeRuns,
+  type TopicIds,
+  toProduced,
+} from './core/formats.ts';
 export { describeGap, type Gap } from './core/gap.ts';
 export { OffsetMap, type PartitionMap } from './core/offset-map.ts';
 export { createRun, downstreamEnd, upstreamEnd } from './core/offset-runs.ts';

@@ -1,5 +1,5 @@
 /** Reads an internal topic incrementally, such as the offset map. Records with a null key or value are ignored. */
-import type { Uuid } from '@skarab/base';
+import { NewerFormatError, type Uuid } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import { createKafka, hasCode, type MirrorContext, warn } from './clients.ts';
 import type { Side } from './core/client-properties.ts';
@@ -14,7 +14,7 @@ export interface FollowerContext extends MirrorContext {
 export interface FollowedTopic {
   readonly side: Side;
   readonly topic: string;
-  /** Called for each record. If it throws, the record is logged and skipped. */
+  /** Called for each record. If it throws, the record is logged and skipped, unless its version is newer. */
   apply(record: KeyAndValue & { readonly timestamp: number }): void;
   /** Called for each tombstone. */
   remove?(key: Uint8Array): void;
@@ -36,6 +36,7 @@ export class TopicFollower implements AsyncDisposable {
    * Applies all new records, up to the topic's current end. A missing topic counts as empty. Calls must not overlap.
    *
    * @throws the errors of Kafka.
+   * @throws NewerFormatError
    */
   async catchUp(admin: Admin): Promise<void> {
     try {
@@ -78,6 +79,7 @@ export class TopicFollower implements AsyncDisposable {
           if (key !== null && value === null) followed.remove?.(key);
           else if (key !== null && value !== null) followed.apply({ key, value, headers, timestamp });
         } catch (error) {
+          if (error instanceof NewerFormatError) throw error;
           warn(this.#context, `skipping the malformed record ${offset} of ${followed.topic}`, error);
         }
   }

@@ -6,6 +6,7 @@ import {
   CheckpointStore,
   decodeCheckpoint,
   decodeJson,
+  decodeVersioned,
   FlowStateReader,
   type FollowedTopic,
   fetchGroupOffsets,
@@ -99,7 +100,7 @@ export class FlowReader implements AsyncDisposable {
         if (clients.isGroup(checkpoint.group)) this.#checkpoints.restore(checkpoint);
       }),
       follow(policy.gapsTopic(alias), ({ value }) => {
-        const gap = decodeJson(value);
+        const gap = decodeVersioned<Gap & { timestamp: number }>('flow-gaps', value, policy.gapsTopic(alias));
         this.#gaps.set(`${nameOf(gap)} ${gap.reason} ${gap.firstOffset}`, gap);
       }),
     ];

@@ -3,7 +3,7 @@
  * formats. The offset map is our own, and uses JSON.
  */
 import { Buffer } from 'node:buffer';
-import { CorruptDataError, type Uuid } from '@skarab/base';
+import { CorruptDataError, type FormatId, parseVersioned, type Uuid } from '@skarab/base';
 import type { TopicPartition } from '@skarab/connector';
 import { createRun, FROM_START, type Run, upstreamEnd } from './offset-runs.ts';
 
@@ -76,6 +76,10 @@ export const toProduced = ({
 
 export const encodeJson = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
 export const decodeJson = (bytes: Uint8Array) => JSON.parse(Buffer.from(bytes).toString());
+
+/** @throws NewerFormatError */
+export const decodeVersioned = <Value>(id: FormatId, bytes: Uint8Array, where: string): Value =>
+  parseVersioned(id, Buffer.from(bytes).toString(), where);
 
 /** Whether Skarab has written an offset sync. The offset map then has the same information, with topic IDs. */
 export const isOwnSync = ({ headers = [] }: KeyAndValue): boolean => headers.some(({ key }) => key === HEADER);
@@ -158,8 +162,10 @@ export function decodeCheckpoint(record: KeyAndValue): Checkpoint {
   if (value.integer(2) !== VERSION) throw new CorruptDataError('the checkpoint has an unknown version');
   const names = { group: key.string(), topic: key.string(), partition: key.integer(4) };
   const offsets = { upstreamOffset: value.integer(8), downstreamOffset: value.integer(8) };
-  const origin = record.headers?.find(({ key }) => key === HEADER)?.value;
-  return { ...names, ...offsets, metadata: value.string(), ...(origin && { origin: decodeJson(origin) }) };
+  const header = record.headers?.find(({ key }) => key === HEADER)?.value;
+  const origin =
+    header && decodeVersioned<CheckpointOrigin>('checkpoint-origin', header, `a checkpoint of ${names.group}`);
+  return { ...names, ...offsets, metadata: value.string(), ...(origin && { origin }) };
 }
 
 const SLOTS_PER_LEVEL = 64;
@@ -200,7 +206,8 @@ const isEncodedRun = (run: unknown): run is EncodedRun =>
   run.every((field, i) => Number.isSafeInteger(field) && field >= (i === 0 ? FROM_START : 0));
 
 export function decodeRuns({ key, value }: KeyAndValue): PartitionRuns {
-  const { topic, partition } = decodeJson(key);
+  // The version is in the key, so that compaction never replaces a newer record with one of an older task.
+  const { topic, partition } = decodeVersioned<TopicPartition>('offset-map', key, 'a record of the offset map');
   const { sourceId, targetId, runs, truncated } = decodeJson(value) as Omit<PartitionRuns, 'runs'> & { runs: unknown };
   if (typeof topic !== 'string' || !Number.isInteger(partition) || !Array.isArray(runs) || !runs.every(isEncodedRun))
     throw new CorruptDataError('the record has no offset runs');

@@ -13,7 +13,7 @@
  * offset map shows that it has written up to 150, so the task continues there. It does so only once that flow has been
  * stopped by a failover, because otherwise more such records could follow.
  */
-import { isUuid, type Uuid } from '@skarab/base';
+import { checkVersion, isUuid, type Uuid } from '@skarab/base';
 import type { LastRecord } from '@skarab/client/batches';
 import type { SourceKey } from '@skarab/connector';
 
@@ -37,7 +37,9 @@ export interface StoredPosition {
 const idOf = (value: unknown): Uuid | undefined => (typeof value === 'string' && isUuid(value) ? value : undefined);
 const numberOf = (value: unknown): number | undefined => (typeof value === 'number' ? value : undefined);
 
+/** @throws NewerFormatError */
 export function parsePosition(stored: SourceKey | undefined): StoredPosition | undefined {
+  checkVersion('mirror-offset', stored?.['version'], 'the source offset of a partition');
   if (typeof stored?.['offset'] !== 'number') return undefined;
   const [offset, timestamp] = [numberOf(stored['lastOffset']), numberOf(stored['lastTimestamp'])];
   return {

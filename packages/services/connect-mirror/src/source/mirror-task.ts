@@ -5,7 +5,7 @@
  * When its flow is stopped, or a remote topic is deleted, the task has itself restarted,
  * so that all decisions about positions are made at the start, while nothing is in flight.
  */
-import { CorruptDataError, KafkaError, sleep, TimeSlice } from '@skarab/base';
+import { CorruptDataError, KafkaError, NewerFormatError, sleep, TimeSlice } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import { BatchReader, type FetchedBatches } from '@skarab/client/batches';
 import {
@@ -83,6 +83,7 @@ export class MirrorTask implements SourceTask {
   readonly #found: (SourcePosition | Gap)[] = [];
   /** Since when the worker has been busy with the latest items. It is infinite while the worker waits for more. */
   #busySinceMs = Number.POSITIVE_INFINITY;
+  #failure: NewerFormatError | undefined;
 
   /**
    * Creates the clients.
@@ -133,12 +134,13 @@ export class MirrorTask implements SourceTask {
         context.isExactlyOnce && this.#map?.ready(),
       ]);
       this.#sizeFetches();
-      void repeat(context, CHECK_INTERVAL_MS, 'cannot check the partitions', () => this.#positions.check());
+      this.#watch(CHECK_INTERVAL_MS, 'cannot check the partitions', () => this.#positions.check());
       void repeat(context, END_INTERVAL_MS, 'cannot look up the source end offsets', () =>
         this.#lag.update(this.#admin, this.#map),
       );
-      void repeat(context, STATE_INTERVAL_MS, 'cannot read the state of the flow', () => this.#checkState());
+      this.#watch(STATE_INTERVAL_MS, 'cannot read the state of the flow', () => this.#checkState());
       while (await this.#reader.ready()) {
+        if (this.#failure !== undefined) throw this.#failure;
         this.#busySinceMs = context.clock.monotonicMs();
         yield* this.#copy();
         this.#busySinceMs = Number.POSITIVE_INFINITY;
@@ -181,6 +183,19 @@ export class MirrorTask implements SourceTask {
   #notify(found: SourcePosition | Gap): void {
     this.#found.push(found);
     this.#reader.wake();
+  }
+
+  /**
+   * Repeats a check in the background. Data of a newer version fails the task, because it may have stopped the flow.
+   */
+  #watch(intervalMs: number, what: string, check: () => Promise<void>): void {
+    void repeat(this.#context, intervalMs, what, () =>
+      check().catch((error: unknown) => {
+        if (!(error instanceof NewerFormatError)) throw error;
+        this.#failure = error;
+        this.#reader.wake();
+      }),
+    );
   }
 
   async #untilRunning(): Promise<void> {

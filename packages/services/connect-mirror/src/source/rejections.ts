@@ -5,6 +5,7 @@
  * source offset of its own. After the restart, the partition stops before that record while the others continue. The
  * record is tried again when the configuration of the remote topic or the connector changes, or else after an hour.
  */
+import { checkVersion } from '@skarab/base';
 import type { SourceKey, SourcePosition, SourceTaskContext } from '@skarab/connector';
 import { nameOf } from '../core/checkpoint-plan.ts';
 import type { sourceSettings } from '../core/settings.ts';
@@ -37,8 +38,10 @@ export class Rejections {
   }
 
   async restore(partitions: readonly MirroredPartition[]): Promise<void> {
-    for (const [index, stored] of (await this.#context.storedOffsets(partitions.map(keyOf))).entries())
+    for (const [index, stored] of (await this.#context.storedOffsets(partitions.map(keyOf))).entries()) {
+      checkVersion('mirror-offset', stored?.['version'], `the rejection of ${nameOf(partitions[index]!)}`);
       if (typeof stored?.['offset'] === 'number') this.#known.set(partitions[index]!, stored as Rejection);
+    }
   }
 
   /** Returns the source offset that records a rejection. */
