@@ -1,5 +1,5 @@
 /** Reads and writes one partition's upload plan (see core/plan.ts), which is stored in the bucket. */
-import { ConcurrencyLimit } from '@skarab/base';
+import { ConcurrencyLimit, NewerFormatError } from '@skarab/base';
 import { PermanentError, type TopicPartition } from '@skarab/connector';
 import { type ObjectStore, ObjectStoreError } from '@skarab/object-store';
 import { keyOf } from './core/partition-files.ts';
@@ -84,8 +84,9 @@ export class PlanStore {
 
   #decode(bytes: Uint8Array): Plan | undefined {
     try {
-      return decodePlan(bytes);
+      return decodePlan(bytes, this.#key);
     } catch (cause) {
+      if (cause instanceof NewerFormatError) throw new PermanentError(cause.message, { cause });
       throw new PermanentError(
         `Cannot read the plan ${this.#key}. If you delete it, the last files may be written twice.`,
         { cause },

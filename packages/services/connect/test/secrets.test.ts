@@ -8,6 +8,7 @@ import { type Properties, setting } from '@skarab/connector';
 import { startBroker } from '@skarab/testing';
 import { ConnectClient } from '../../../../tests/harness/connect/connect-client.ts';
 import { until } from '../../../../tests/harness/eventually.ts';
+import { assertFrozen, newerVersionOf, sampleOf } from '../../../../tests/harness/formats.ts';
 import { loggerInto, scriptedSource, serversOf, statesOf, Workers } from './workers.ts';
 
 const broker = await startBroker();
@@ -113,4 +114,29 @@ test('without a key it warns once, and with one the config topic has no secret t
   assert.equal(started[0]!['pin'], 'hunter1');
   assert.match(herder.status('thief').connector.trace!, /no connector.secrets.key of this worker fits/);
   await assert.rejects(herder.put('s', JSON.parse(String(stored.value)).properties), /it is encrypted/);
+});
+
+test('an encrypted secret has its frozen format, and a newer version fails its connector and stays', async (t) => {
+  const started: Properties[] = [];
+  const workers = new Workers(t, broker, { plugins: pluginsInto(started) });
+  const topic = workers.options.configTopic;
+  const { herder } = await workers.start('a', { secretKeys: [OLD_KEY] });
+  const stored = async () => String((await broker.messages(topic)).findLast(({ key }) => key === 'connector-s')!.value);
+  const config = { 'connector.class': 'test.Source', 'plain.url': 'a' };
+  await herder.put('s', { ...config, pin: 'frozen' });
+  // The initialization vector is random.
+  assertFrozen('encrypted-secret', await stored(), (text) => text.replace(/[\w+/]{46}/, ''));
+
+  await herder.put('s', { ...config, pin: 'thawed' });
+  await until(() => started.at(-1)?.['pin'] === 'thawed');
+  const frozen = sampleOf('encrypted-secret', 'v1');
+  await broker.produce(topic, { key: 'connector-s', value: frozen });
+  await until(() => started.at(-1)?.['pin'] === 'frozen');
+
+  const { prefix, message } = newerVersionOf('encrypted-secret');
+  const value = frozen.replace('skarab-encrypted:', `$&${prefix}`);
+  await broker.produce(topic, { key: 'connector-s', value });
+  await until(() => herder.status('s').connector.state === 'FAILED');
+  assert.match(herder.status('s').connector.trace!, message);
+  assert.equal(await stored(), value);
 });

@@ -8,6 +8,7 @@
  * - `lsn`: the LSN of a change.
  * - `lsn_events_processed`: the number of changes so far that have this LSN.
  */
+import { checkVersion } from '@skarab/base';
 import { PermanentError, type SourceKey } from '@skarab/connector';
 import type { Lsn } from './lsn.ts';
 
@@ -81,8 +82,10 @@ function readInteger(offset: SourceKey, name: string): bigint | undefined {
  * Parses a stored source offset.
  *
  * @throws PermanentError if it is malformed.
+ * @throws NewerFormatError
  */
 export function readOffset(offset: SourceKey): StoredOffset {
+  checkVersion('postgres-source-offset', offset['version'], 'the offset');
   const commit = readInteger(offset, 'lsn_commit');
   const lsn = commit ?? readInteger(offset, 'lsn_proc') ?? readInteger(offset, 'lsn');
   if (lsn === undefined) throw new PermanentError('The offset must have the field lsn');

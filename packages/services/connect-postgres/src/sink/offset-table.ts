@@ -12,6 +12,7 @@
  * A standby that lacks the last transactions also lacks their positions. After a failover, the task therefore reads
  * those records again.
  */
+import { checkVersionPrefix } from '@skarab/base';
 import type { PartitionOffset, TopicPartition } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { quoteLiteral } from '../connection/sql.ts';
@@ -119,8 +120,14 @@ export class OffsetTable {
   }
 }
 
-const exists = async (connection: Connection): Promise<boolean> =>
-  (await connection.query(`select to_regclass('${OFFSETS_TABLE}')`))[0]![0] !== null;
+/** @throws NewerFormatError if the table's comment names a newer version. */
+async function exists(connection: Connection): Promise<boolean> {
+  const [row] = await connection.query(
+    `select id, obj_description(id, 'pg_class') from to_regclass('${OFFSETS_TABLE}') id`,
+  );
+  checkVersionPrefix('postgres-sink-offsets', row![1] ?? '', `the table ${OFFSETS_TABLE}`);
+  return row![0] !== null;
+}
 
 /** Deletes the positions of these partitions, or of all, so that the offsets of the consumer group apply. */
 export async function forgetPositions(

@@ -18,7 +18,9 @@
  * A late upload by the old task only overwrites a file with an identical one. A late plan from the old task is
  * rejected, because plans are replaced with conditional writes.
  */
+
 import { Buffer } from 'node:buffer';
+import { FORMATS, parseVersioned } from '@skarab/base';
 
 export interface Plan {
   /** The ID of the topic, and the leader epoch of the last record. They tell which log the offsets belong to. */
@@ -64,16 +66,21 @@ export interface RecoveredPlan {
  * permission.
  */
 export function encodePlan(plan: Plan | undefined): Buffer {
-  return Buffer.from(JSON.stringify({ version: 1, plan }));
+  return Buffer.from(JSON.stringify({ version: FORMATS['s3-plan'].version, plan }));
 }
 
 /**
  * Parses a stored plan, or returns undefined after a reset.
  *
- * @throws SyntaxError if it is malformed or has an unknown version.
+ * @throws SyntaxError if it is malformed.
+ * @throws NewerFormatError
  */
-export function decodePlan(bytes: Uint8Array): Plan | undefined {
-  const { version, plan } = JSON.parse(Buffer.from(bytes).toString()) as { version?: number; plan?: Plan };
+export function decodePlan(bytes: Uint8Array, key: string): Plan | undefined {
+  const { version, plan } = parseVersioned<{ version?: number; plan?: Plan }>(
+    's3-plan',
+    Buffer.from(bytes).toString(),
+    key,
+  );
   if (version !== 1) throw new SyntaxError(`the version ${version} is unknown`);
   return plan;
 }

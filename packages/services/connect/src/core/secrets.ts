@@ -1,5 +1,5 @@
 /** Keeps passwords and resolved placeholder values out of topics, REST responses and logs. */
-import { ConfigError } from '@skarab/base';
+import { ConfigError, checkVersionPrefix } from '@skarab/base';
 import { type ConfigProvider, HIDDEN, passwordsIn, replaceVariables } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
 
@@ -17,6 +17,7 @@ const PLAIN_WORD = /^[a-z]{1,10}$/;
  *
  * @throws ConfigError if a provider fails.
  * @throws ConfigError if a value could not be decrypted.
+ * @throws NewerFormatError
  */
 export function resolvePlaceholders(
   properties: Properties,
@@ -24,12 +25,14 @@ export function resolvePlaceholders(
   secrets: Map<string, string>,
 ): Properties {
   for (const [name, text] of Object.entries(properties))
-    if (text.startsWith(ENCRYPTED))
+    if (text.startsWith(ENCRYPTED)) {
+      checkVersionPrefix('encrypted-secret', text.slice(ENCRYPTED.length), `the value of ${name}`);
       throw new ConfigError(
         name,
         HIDDEN,
         'it is encrypted, and no connector.secrets.key of this worker fits. Add the key, or send the value again',
       );
+    }
   const remember = (placeholder: string, value: string): void => void secrets.set(value, placeholder);
   const entries = Object.entries(properties).map(([name, text]) => [name, replaceVariables(text, providers, remember)]);
   return Object.fromEntries(entries);
