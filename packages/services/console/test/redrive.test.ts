@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually, until } from '../../../../tests/harness/eventually.ts';
+import { assertFrozen, newerVersionOf, sampleOf } from '../../../../tests/harness/formats.ts';
 import type { GroupDetails } from '../src/api/groups.ts';
 import type { ShownRecord } from '../src/api/records.ts';
 import type { RedriveProgress, RedriveRequest } from '../src/api/redrive.ts';
@@ -326,4 +327,30 @@ test('a dead letter keeps the masks of its origin, wherever it is read or sent',
     assert.equal((await visitor.search('common-dlq', query)).matched, 0);
   const { sent, rejectedCount } = await run('common');
   assert.deepEqual([sent, rejectedCount], [1, 2]);
+});
+
+test('the ledger has its frozen format, and a newer version stops the redrive', async () => {
+  const stageLedger = async (name: string, prefix: string): Promise<void> => {
+    await stage(name, numbers(3));
+    const [{ topicId }, topic] = [await admin.describeTopics(`${name}-dlq`), ledgerNameOf(`${name}-dlq`)];
+    const { key, value } = sampleOf<{ key: string; value: string }>('redrive-ledger', 'v1');
+    await admin.createTopics({ name: topic, partitions: 1, configs: { 'cleanup.policy': 'compact' } });
+    await producer.send({ topic, key: prefix + key.replace('TOPIC_ID', topicId), value: Buffer.from(value, 'base64') });
+  };
+
+  await stage('frozen', numbers(2));
+  await run('frozen');
+  const { topicId } = await admin.describeTopics('frozen-dlq');
+  const [entry] = await broker.messages('__skarab-redrive-frozen-dlq');
+  const value = Buffer.from(entry!.valueBytes!).toString('base64');
+  assertFrozen('redrive-ledger', { key: String(entry!.key).replace(topicId, 'TOPIC_ID'), value });
+
+  await stageLedger('thawed', '');
+  await run('thawed');
+  assert.deepEqual(await valuesOf('thawed'), ['0002']);
+
+  const newer = newerVersionOf('redrive-ledger');
+  await stageLedger('newer', newer.prefix);
+  assert.match(await run('newer').then(({ failure }) => String(failure), String), newer.message);
+  assert.deepEqual(await valuesOf('newer'), []);
 });

@@ -2,7 +2,7 @@
  * Consumes a service's internal topic for as long as the service runs. It passes each record to the service, including
  * the records that other nodes have written.
  */
-import { type Clock, type Logger, StateError, withDeadline } from '@skarab/base';
+import { type Clock, type Logger, NewerFormatError, StateError, withDeadline } from '@skarab/base';
 import { ClientError, type Consumer, type ConsumerRecord, type Kafka, type Producer, text } from '@skarab/client';
 import type { PreparedTopic } from './internal-topic.ts';
 
@@ -12,7 +12,7 @@ export interface TopicLogOptions {
   readonly logger: Logger;
   /**
    * Receives the records of each partition in order. If it throws, the record is logged and skipped, so that one bad
-   * record cannot stop the service.
+   * record cannot stop the service. Only a `NewerFormatError` fails the log.
    */
   readonly apply: (record: ConsumerRecord<string, string>) => void;
   /**
@@ -195,6 +195,12 @@ export class TopicLog {
       apply(record);
     } catch (error) {
       const { topic, partition, offset } = record;
+      if (error instanceof NewerFormatError) {
+        // Fail at once, so that no wait succeeds while the consumer is closing its iterator.
+        this.#error ??= error;
+        logger.error({ topic, partition, offset, error: error.message }, 'cannot read the topic');
+        throw error;
+      }
       logger.error({ topic, partition, offset, error }, 'skipping a malformed record');
     }
   }

@@ -8,7 +8,9 @@
  * A key is `TOPIC_ID PARTITION FIRST_OFFSET`, and its value is a bitmap. The topic ID keeps a DLQ that was deleted and
  * created again from inheriting the entries.
  */
+
 import { hash } from 'node:crypto';
+import { checkVersionPrefix } from '@skarab/base';
 import type { ConsumerRecord, TopicDescription } from '@skarab/client';
 import { BLOCK_SIZE, type Blocks, blocksWith, hasOffset } from '../core/offset-set.ts';
 import type { ClusterView } from '../host/cluster-view.ts';
@@ -90,6 +92,7 @@ export class Ledger {
     for await (const { records } of scanner.read(this.name, { partition: 0, from: Math.max(from, this.#position), to }))
       for (const { keyBytes, valueBytes, offset } of records) {
         const key = keyBytes?.toString() ?? '';
+        checkVersionPrefix('redrive-ledger', key, `the topic ${this.name}`);
         if (!key.startsWith(prefix)) continue;
         if (valueBytes?.length !== BLOCK_SIZE)
           throw new ConsoleError(

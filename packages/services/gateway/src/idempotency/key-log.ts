@@ -2,7 +2,7 @@
  * Stores the result of each request that has an idempotency key. The results go to a topic that every gateway node
  * reads. The topic's retention determines when a key expires.
  */
-import type { Clock, Logger } from '@skarab/base';
+import { type Clock, type Logger, parseVersioned } from '@skarab/base';
 import type { ConsumerRecord, Kafka, ProducerRecord } from '@skarab/client';
 import { type PreparedTopic, prepareTopic, readTopicConfig, TopicLog } from '@skarab/service';
 import { hasFreeSlot } from '@skarab/service/callers';
@@ -174,7 +174,7 @@ export class KeyLog {
   }
 
   #apply({ partition, key, value, timestamp }: ConsumerRecord<string, string>): void {
-    const [request, positions, nodeId, owner] = JSON.parse(value ?? '') as Stored;
+    const [request, positions, nodeId, owner] = parseVersioned<Stored>('idempotency-keys', value ?? '', KEY_TOPIC);
     if (key === null || !positions.every(Array.isArray))
       throw new TypeError('the record is not the outcome of a request');
     this.#writers[partition] = nodeId;

@@ -2,14 +2,19 @@
  * Passes requests between the nodes of a gateway through a Kafka topic. Nodes therefore need not know each other's
  * addresses. The only secret that they need is their Kafka credentials.
  */
-import { type Clock, type Logger, type Random, withDeadline } from '@skarab/base';
+import { type Clock, checkVersion, type Logger, type Random, withDeadline } from '@skarab/base';
 import type { ConsumerRecord, Kafka } from '@skarab/client';
 import { HttpError } from '@skarab/http';
 import { type PreparedTopic, prepareTopic, TopicLog } from '@skarab/service';
 import { toRestError } from '../requests/kafka-failure.ts';
 
-interface Request {
+/** Every version of a message has these fields, and every version of a request has `from`. */
+interface Message {
   readonly id: string;
+  readonly version?: number;
+}
+
+interface Request extends Message {
   /** The ID of the node that waits for the response. */
   readonly from: string;
   /** The name of the handler that serves the request. */
@@ -17,8 +22,7 @@ interface Request {
   readonly request: unknown;
 }
 
-interface Response {
-  readonly id: string;
+interface Response extends Message {
   readonly response?: unknown;
   readonly failure?: { readonly status: number; readonly message: string };
 }
@@ -89,7 +93,8 @@ export class NodeLink {
     });
     try {
       await this.#write(nodeId, { id, from: this.#options.nodeId, kind, request });
-      const { response, failure } = await outcome;
+      const { version, response, failure } = await outcome;
+      checkVersion('gateway-messages', version, `the response of node ${nodeId}`);
       if (failure !== undefined) throw new HttpError(failure.status, failure.message);
       return response;
     } finally {
@@ -112,16 +117,17 @@ export class NodeLink {
     else this.#pending.get(message.id)?.(message);
   }
 
-  async #respond({ id, from, kind, request }: Request): Promise<void> {
+  async #respond(request: Request): Promise<void> {
     try {
-      await this.#write(from, await this.#handle(id, kind, request));
+      await this.#write(request.from, await this.#handle(request));
     } catch (error) {
       this.#options.logger.warn({ error: String(error) }, 'cannot respond to another node');
     }
   }
 
-  async #handle(id: string, kind: string, request: unknown): Promise<Response> {
+  async #handle({ id, version, from, kind, request }: Request): Promise<Response> {
     try {
+      checkVersion('gateway-messages', version, `the request of node ${from}`);
       const handle = this.#options.handlers.get(kind);
       if (handle === undefined) throw new HttpError(501, `this node does not know ${kind}`);
       return { id, response: await handle(request) };

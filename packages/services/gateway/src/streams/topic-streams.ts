@@ -1,6 +1,7 @@
 /**
  * Opens streams of topics. Streams with the same topic and credentials share one consumer.
  */
+import { checkVersionPrefix } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import { type Caller, HttpError } from '@skarab/http';
 import type { CallerClient } from '@skarab/service/callers';
@@ -123,6 +124,7 @@ async function closeTailer({ opening }: SharedTailer): Promise<void> {
 }
 
 async function resolveStart(admin: Admin, topic: string, from: string): Promise<Positions> {
+  checkVersionPrefix('gateway-cursor', from, 'the event ID');
   const given = positionsFromText(from);
   const { partitions } = await admin.describeTopics(topic);
   const list = (at: Date | 'earliest' | 'latest') =>

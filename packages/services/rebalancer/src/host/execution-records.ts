@@ -153,5 +153,7 @@ export async function loadProposal(
     if (slice.isOver) await slice.renew();
   }
 
-  return { ...(values[0] as Proposal), moves: hasMoves ? (values.slice(1) as Proposal['moves']) : [] };
+  // The proposals of commit 4f2a0b45 lack these fields.
+  const defaults = { replicationFactors: {}, sparedPartitions: [], settings: {} };
+  return { ...defaults, ...(values[0] as Proposal), moves: hasMoves ? (values.slice(1) as Proposal['moves']) : [] };
 }

@@ -15,6 +15,7 @@ import { NONE_REMEMBERED } from '../core/proposal/remembered-brokers.ts';
 import { invalidRequest, RebalanceError, stale } from '../core/rebalance-error.ts';
 import { checkAcls, explainMissingAcls } from './acls.ts';
 import { finishInSlices, type HostContext } from './context.ts';
+import { hasEarlierThrottles, restoreEarlierThrottles } from './earlier-throttles.ts';
 import { connectCluster, type ExecutionContext } from './execution-cluster.ts';
 import {
   currentLimits,
@@ -148,8 +149,10 @@ export class Executions {
       const store = await this.#open();
       if (store === undefined) return undefined;
       const isOpen = latestExecution(store)?.status.state === 'running';
-      if (!isOpen && !(await hasThrottlesToRestore(this.#context.cluster, store))) return undefined;
+      if (!isOpen && !hasEarlierThrottles(store) && !(await hasThrottlesToRestore(this.#context.cluster, store)))
+        return undefined;
       return this.#underLease(store, async (lease) => {
+        await restoreEarlierThrottles(this.#context.cluster, lease);
         const record = latestExecution(store);
         if (record?.status.state === 'running')
           return new Executor(this.#context, lease, record, await loadProposal(store, record, this.#context.clock));

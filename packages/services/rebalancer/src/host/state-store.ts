@@ -12,7 +12,7 @@
  * The record keys are `NAME@WRITER`. With a shared key, compaction would keep B's ignored record and delete A's valid
  * one.
  */
-import { ConcurrencyLimit, KafkaError, withDeadline } from '@skarab/base';
+import { ConcurrencyLimit, KafkaError, parseVersioned, withDeadline } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
 import { prepareTopic, TopicLog } from '@skarab/service';
 import type { HostContext } from './context.ts';
@@ -151,6 +151,7 @@ export class StateStore {
       if (name.includes('/') && this.#entries.get(name)?.key === key) this.#entries.delete(name);
       return;
     }
+    parseVersioned('rebalancer-state', value, `the topic ${this.#log.topic}`);
     this.#keys.add(key);
     if (!value.startsWith(`{"at":${offset},`)) return;
     this.#entries.set(name, { key, offset, json: value });

@@ -9,6 +9,8 @@
  * The nodes' group stores the latest epoch in the metadata of a committed offset. Only the leader of the group's
  * current generation can replace it.
  */
+import { parseVersioned } from '@skarab/base';
+
 export interface WriterEpoch {
   readonly producerId: number;
   readonly epoch: number;
@@ -22,9 +24,11 @@ export const encodeEpoch = ({ producerId, epoch }: WriterEpoch): string => JSON.
 /**
  * Returns the epoch that follows `encoded`. Returns undefined if a new producer ID is needed. This is the case for the
  * first leader, and when the epochs are exhausted.
+ *
+ * @throws NewerFormatError
  */
 export function epochAfter(encoded: string | null): WriterEpoch | undefined {
   if (!encoded) return undefined;
-  const { producerId, epoch } = JSON.parse(encoded) as WriterEpoch;
+  const { producerId, epoch } = parseVersioned<WriterEpoch>('registry-epoch', encoded, "the last leader's epoch");
   return epoch < MAX_EPOCH ? { producerId, epoch: epoch + 1 } : undefined;
 }

@@ -9,9 +9,10 @@
  * on any network where an attacker could change the body.
  */
 import { Buffer } from 'node:buffer';
-import { type Clock, crypto } from '@skarab/base';
+import { type Clock, checkVersionPrefix, crypto } from '@skarab/base';
 import { formatPrincipal, type Principal, parsePrincipal } from '@skarab/security';
 import type { Caller } from '../caller.ts';
+import { HttpError } from '../http-error.ts';
 import type { Incoming } from '../http-port.ts';
 
 const HEADER = 'x-skarab-caller';
@@ -38,9 +39,20 @@ export class NodeTrust {
     return { [HEADER]: [expiryMs, signature, name].join('.') };
   }
 
-  /** Returns the caller named in the header, or undefined if the signature is missing, wrong or expired. */
+  /**
+   * Returns the caller named in the header, or undefined if the signature is missing, wrong or expired.
+   *
+   * @throws HttpError 503 if the header has a newer version.
+   */
   callerOf({ headers, method = '', url = '' }: Incoming): Caller | undefined {
-    const [expiryMs = '', signature = '', name = ''] = String(headers[HEADER] ?? '').split('.');
+    const header = String(headers[HEADER] ?? '');
+    try {
+      checkVersionPrefix('forwarded-caller', header, `the header ${HEADER}`);
+    } catch (error) {
+      throw new HttpError(503, (error as Error).message);
+    }
+
+    const [expiryMs = '', signature = '', name = ''] = header.split('.');
     const [given, expected] = [Buffer.from(signature, 'base64url'), this.#sign(expiryMs, name, method, url)];
     if (given.length !== expected.length || !crypto().timingSafeEqual(given, expected)) return undefined;
     if (this.#clock.nowMs() > Number(expiryMs)) return undefined;

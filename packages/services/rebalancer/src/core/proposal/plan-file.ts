@@ -1,4 +1,5 @@
 /** Reads a saved proposal. People can edit the file, so everything that an execution relies on is validated. */
+import { checkVersion } from '@skarab/base';
 import * as v from 'valibot';
 import { invalidRequest } from '../rebalance-error.ts';
 import { addedBy, type Move, nameOf, type Proposal } from './proposal.ts';
@@ -16,6 +17,8 @@ const NUMBERS = v.record(v.string(), v.number());
 const GOAL_STATE = v.object({ problems: WHOLE });
 
 const PLAN = v.object({
+  // The version comes first, so that it is in the output even if a later field is invalid.
+  version: v.optional(v.unknown()),
   operation: v.string(),
   namedBrokers: IDS,
   emptied: v.array(v.object({ brokerId: WHOLE, path: v.optional(v.string()) })),
@@ -59,7 +62,10 @@ const PLAN = v.object({
 
 const EDITED = 'The moves of this plan have been edited. Its brokers, goals and totals still describe the original.';
 
-/** @throws RebalanceError if the JSON is no valid proposal. */
+/**
+ * @throws RebalanceError if the JSON is no valid proposal.
+ * @throws NewerFormatError
+ */
 export function parsePlan(json: string): Proposal {
   const reject = (problem: string): never => {
     throw invalidRequest(
@@ -67,7 +73,8 @@ export function parsePlan(json: string): Proposal {
     );
   };
 
-  const { issues } = v.safeParse(v.pipe(v.string(), v.parseJson(), PLAN), json, { abortEarly: true });
+  const { issues, output } = v.safeParse(v.pipe(v.string(), v.parseJson(), PLAN), json, { abortEarly: true });
+  checkVersion('rebalance-plan', (output as { version?: unknown } | null)?.version, 'the plan');
   if (issues !== undefined) reject(`${v.getDotPath(issues[0]) ?? 'its content'}: ${issues[0].message}`);
 
   const proposal: Proposal = JSON.parse(json);
