@@ -39,7 +39,7 @@ const NAMES: readonly Entry[] = [
 
 /** Third-party texts, recorded output, and the places that list the words to avoid. */
 const EXEMPT =
-  /(^|\/)(generated|testdata|recordings|recorded|crds|licences|compose)\/|\.(jsonl?|lock|sum|svg)$|^(LICENSE|NOTICE|tools\/check\/glossary)/;
+  /(^|\/)(generated|testdata|recordings|recorded|crds|licences|compose)\/|\.(jsonl?|lock|sum|svg)$|\/earlier-names\.ts$|^(LICENSE|NOTICE|tools\/check\/glossary)/;
 const WORD_TABLE = /<!-- words -->[\s\S]*?<!-- end words -->/;
 
 const ANY_WORD = new RegExp(`(?<![a-z])(?:${WORDS.map(([pattern]) => pattern.source).join('|')})(?![a-z])`, 'gi');

@@ -3,7 +3,7 @@
  * only reads, and needs no access to Secrets or to Kafka.
  */
 import { StateError, ZERO_UUID } from '@skarab/base';
-import { CLUSTER_STATE_KEY } from '../core/cluster/cluster-state.ts';
+import { CLUSTER_STATE_KEY, parseClusterState } from '../core/cluster/cluster-state.ts';
 import { Names } from '../core/cluster/names.ts';
 import { NOTHING_OBSERVED } from '../core/cluster/observed.ts';
 import { planChanges } from '../core/cluster/plan.ts';
@@ -113,6 +113,8 @@ async function planCluster(
     (await Promise.all([POD, PVC, CONFIG_MAP, SERVICE, ROUTE].map((kind) => list<KubeObject>(kind)))).flat(),
   );
   const stored = (objects.get(`ConfigMap/${names.clusterState}`) as DataObject | undefined)?.data ?? {};
+  const json = stored[CLUSTER_STATE_KEY];
+  const clusterState = json ? parseClusterState(json, `the ConfigMap ${names.clusterState}`) : undefined;
   const current: Installation = stored[INSTALLATION_KEY]
     ? JSON.parse(stored[INSTALLATION_KEY])
     : { ...own, image: "the operator's image" };
@@ -122,7 +124,6 @@ async function planCluster(
     image: own.image || current.image,
   });
   const observed = { ...NOTHING_OBSERVED, objects, newId: () => ZERO_UUID };
-  const clusterState = stored[CLUSTER_STATE_KEY] ? JSON.parse(stored[CLUSTER_STATE_KEY]) : undefined;
   const changes = planChanges(spec, running && validSpec(running, runningPools, current), clusterState, observed);
   return [...findings, ...spec.warnings.map(({ message }) => `Warning: ${message}`), ...changes];
 }

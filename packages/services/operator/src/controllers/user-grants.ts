@@ -8,6 +8,7 @@
  * For example, the user `intern` moves from the cluster `prod` to `test`. `prod-kafka-users` still lists it, so its
  * password is removed from `prod`. Principals that were created by other means are never listed, and never touched.
  */
+import { parseVersioned } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import { KAFKA, type KafkaResource } from '../core/cluster/resources.ts';
 import { CONFIG_MAP } from '../core/kinds.ts';
@@ -29,7 +30,8 @@ interface Grant {
 }
 
 const listNameOf = (cluster: string | undefined): string => `${cluster}-kafka-users`;
-const parseGrant = (text: string | undefined): Grant | undefined => (text === undefined ? undefined : JSON.parse(text));
+const parseGrant = (text: string | undefined): Grant | undefined =>
+  text === undefined ? undefined : parseVersioned('user-grants', text, "the operator's list of principals");
 
 export function hasAcls({ spec }: KafkaResource): boolean {
   const { type, supportsAdminApi } = spec?.kafka.authorization ?? {};
@@ -76,7 +78,8 @@ export function usersToCheck(object: KubeObject, objects: CachedClient): string[
   const users = objects.list(USER, namespace).filter((user) => labelOf(user, CLUSTER_LABEL) === cluster);
   if (list === undefined) return object.kind === KAFKA.kind ? [] : users.map(({ metadata }) => metadata.name);
   const claimed = new Set(users.map(usernameOf));
-  const listed = Object.values(list.data ?? {}).map((text) => parseGrant(text)!.username);
+  // A watch must not throw. The reconciliation of the user rejects an entry of a newer version.
+  const listed = Object.values(list.data ?? {}).flatMap((text) => (JSON.parse(text) as Partial<Grant>).username ?? []);
   return listed.filter((username) => !claimed.has(username)).map((username) => username.replace(/^CN=/, ''));
 }
 

@@ -3,7 +3,7 @@
  * metric, so that its dashboards and alerts work. All values come from the caches when the metrics are scraped.
  */
 import { X509Certificate } from 'node:crypto';
-import { getOrInsert } from '@skarab/base';
+import { getOrInsert, NewerFormatError } from '@skarab/base';
 import type { CollectedSeries, MetricsRegistry } from '@skarab/telemetry';
 import { DELETE_POD_AND_PVC } from '../core/cluster/decide/volume-loss.ts';
 import { Names } from '../core/cluster/names.ts';
@@ -130,8 +130,16 @@ function stateOf({ kind, metadata, status }: Resource): CollectedSeries {
 
 function caExpiries({ metadata: { name, namespace = '' } }: KubeObject, objects: CachedClient): CollectedSeries[] {
   return (['cluster', 'clients'] as const).flatMap((which): CollectedSeries[] => {
-    const signer = readCaState(objects, new Names(namespace, name), which)?.current;
-    return signer ? [[{ cluster: name, type: CA_TYPES[which], resource_namespace: namespace }, signer.notAfterMs]] : [];
+    try {
+      const signer = readCaState(objects, new Names(namespace, name), which)?.current;
+      return signer
+        ? [[{ cluster: name, type: CA_TYPES[which], resource_namespace: namespace }, signer.notAfterMs]]
+        : [];
+    } catch (error) {
+      // The Kafka's status reports it, and the other metrics are still needed.
+      if (error instanceof NewerFormatError) return [];
+      throw error;
+    }
   });
 }
 

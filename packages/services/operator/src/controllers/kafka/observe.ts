@@ -56,6 +56,8 @@ export async function observePods(resource: KafkaResource, context: ReconcileCon
     resource,
     OWNED_KINDS.flatMap((kind) => objects.list<KubeObject>(kind, namespace)),
   );
+  // Reject a newer version now, because a step would overwrite a template before any pod needs it.
+  for (const object of own.values()) if (object.kind === kinds.CONFIG_MAP.kind) parsePodTemplate(object);
 
   return {
     ...NOTHING_OBSERVED,

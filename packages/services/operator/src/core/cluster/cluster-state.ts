@@ -2,6 +2,8 @@
  * The state that the operator must keep about a cluster. It is stored in a ConfigMap. A copy is kept in an annotation
  * on each PVC, so that the state survives the deletion of the Kafka resource.
  */
+import { parseVersioned } from '@skarab/base';
+import { EARLIER_NAMES } from './earlier-names.ts';
 import type { NodeName } from './names.ts';
 import type { Role } from './resources.ts';
 
@@ -63,6 +65,17 @@ export interface ClusterState {
 /** The ConfigMap key and the PVC annotation that hold the cluster state as JSON. */
 export const CLUSTER_STATE_KEY = 'cluster-state.json';
 export const CLUSTER_STATE_ANNOTATION = 'skarab.io/cluster-state';
+
+/** @throws NewerFormatError */
+export function parseClusterState(json: string, where: string): ClusterState {
+  type Stored = ClusterState & { readonly [EARLIER_NAMES.initialVoters]?: string };
+  const { [EARLIER_NAMES.initialVoters]: initialVoters, ...state } = parseVersioned<Stored>(
+    'cluster-state',
+    json,
+    where,
+  );
+  return initialVoters === undefined ? state : { ...state, initialVoters };
+}
 
 export const isBroker = ({ roles }: { readonly roles: readonly Role[] }): boolean => roles.includes('broker');
 export const isController = ({ roles }: { readonly roles: readonly Role[] }): boolean => roles.includes('controller');

@@ -3,6 +3,7 @@
  */
 import type { StringMap } from '../objects.ts';
 import { CLUSTER_LABEL } from '../ownership.ts';
+import { EARLIER_NAMES } from './earlier-names.ts';
 import type { Listener } from './resources.ts';
 
 export const CONTROLLER_PORT = 9090;
@@ -52,6 +53,8 @@ export class Names {
   readonly bootstrap: string;
   readonly brokers: string;
   readonly clusterState: string;
+  /** The name that commit 4f2a0b45 gave that ConfigMap. */
+  readonly earlierClusterState: string;
   /** The labels that all pods of the cluster have. */
   readonly selector: StringMap;
 
@@ -62,6 +65,7 @@ export class Names {
     this.bootstrap = `${this.component}-bootstrap`;
     this.brokers = `${this.component}-brokers`;
     this.clusterState = `${this.component}-state`;
+    this.earlierClusterState = this.component + EARLIER_NAMES.stateSuffix;
     this.selector = { [CLUSTER_LABEL]: cluster, 'strimzi.io/kind': 'Kafka', 'strimzi.io/name': this.component };
   }
 

@@ -1,4 +1,5 @@
 /** Builds the entries of a KafkaRebalance's ConfigMap, in Strimzi's format. */
+import { parseVersioned } from '@skarab/base';
 import type { ExecutionStatus, Proposal } from '@skarab/rebalancer/engine';
 import type { StringMap } from '../objects.ts';
 
@@ -35,10 +36,10 @@ export function proposalReport({ brokers, warnings, preconditions }: Proposal): 
   };
 }
 
-/** Returns the preconditions that `proposalReport` has stored, or undefined if they are missing or no JSON. */
+/** Returns the preconditions that `proposalReport` has stored, or undefined if they are missing or cannot be read. */
 export function preconditionsIn(report: StringMap | undefined): Proposal['preconditions'] | undefined {
   try {
-    return JSON.parse(report?.[PRECONDITIONS] ?? '');
+    return parseVersioned('rebalance-preconditions', report?.[PRECONDITIONS] ?? '', PRECONDITIONS);
   } catch {
     return undefined;
   }

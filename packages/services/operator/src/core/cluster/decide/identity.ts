@@ -11,7 +11,14 @@ import { InvalidResourceError } from '../../conditions.ts';
 import { POD, PVC } from '../../kinds.ts';
 import { annotationOf, type KubeObject, labelOf } from '../../objects.ts';
 import { isFromStrimzi } from '../../ownership.ts';
-import { CLUSTER_STATE_ANNOTATION, type ClusterState, isController, type NodeState } from '../cluster-state.ts';
+import {
+  CLUSTER_STATE_ANNOTATION,
+  type ClusterState,
+  isController,
+  type NodeState,
+  parseClusterState,
+} from '../cluster-state.ts';
+import { EARLIER_NAMES } from '../earlier-names.ts';
 import { CONTROLLER_PORT } from '../names.ts';
 import { type ClusterView, findAll, type ObservedState } from '../observed.ts';
 import type { ClusterSpec } from '../spec/cluster-spec.ts';
@@ -19,8 +26,8 @@ import type { Pool } from '../spec/pools.ts';
 import { CLUSTER_ID_ANNOTATION, givenClusterId, nodeOfPvc, readVolumeIdentity } from './volume-probes.ts';
 
 export function clusterStateOnPvc(pvc: KubeObject): ClusterState | undefined {
-  const text = annotationOf(pvc, CLUSTER_STATE_ANNOTATION);
-  return text === undefined ? undefined : JSON.parse(text);
+  const text = annotationOf(pvc, CLUSTER_STATE_ANNOTATION) ?? annotationOf(pvc, EARLIER_NAMES.stateAnnotation);
+  return text === undefined ? undefined : parseClusterState(text, `the PVC ${pvc.metadata.name}`);
 }
 
 export function newNode(id: number, { name, roles, volumes, metadataVolume }: Pool): NodeState {

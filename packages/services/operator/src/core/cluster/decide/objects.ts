@@ -34,6 +34,9 @@ export function* writeObjects(view: ClusterView): Phase {
     {},
   );
   yield* applySteps(view, [renderClusterState(view, view.clusterState), account, ...renderNetwork(view)]);
+  const earlier = find(view.observed, CONFIG_MAP, names.earlierClusterState);
+  if (earlier !== undefined && find(view.observed, CONFIG_MAP, names.clusterState) !== undefined)
+    yield step(`Delete the ConfigMap ${names.earlierClusterState}`, deleteAction(CONFIG_MAP, earlier));
 
   for (const node of view.clusterState.nodes) {
     if (node.roles.length === 0) continue;

@@ -1,10 +1,11 @@
 /** Renders a node's ConfigMap and PVCs. */
-import { getOrInsert } from '@skarab/base';
+import { getOrInsert, parseVersioned } from '@skarab/base';
 import { formatProperties, parseProperties } from '@skarab/config';
 import { CONFIG_MAP, PVC } from '../../kinds.ts';
 import { canonicalJson, type DataObject, digestOf, type Manifest, type StringMap } from '../../objects.ts';
 import { buildMetadata } from '../../templates.ts';
 import { CLUSTER_STATE_ANNOTATION, isBroker, isController, type NodeState } from '../cluster-state.ts';
+import { EARLIER_NAMES } from '../earlier-names.ts';
 import { type ClusterView, find } from '../observed.ts';
 import { spellingsOf } from '../spec/configuration.ts';
 import type { Pool } from '../spec/pools.ts';
@@ -41,9 +42,13 @@ const POD_TEMPLATE_KEY = 'pod-template.json';
  */
 const parsed = new WeakMap<DataObject, NodePodTemplate>();
 
+/** @throws NewerFormatError */
 export function parsePodTemplate(configMap: DataObject | undefined): NodePodTemplate | undefined {
-  const text = configMap?.data?.[POD_TEMPLATE_KEY];
-  return text === undefined ? undefined : getOrInsert(parsed, configMap!, () => JSON.parse(text));
+  const text = configMap?.data?.[POD_TEMPLATE_KEY] ?? configMap?.data?.[EARLIER_NAMES.podTemplateKey];
+  if (text === undefined) return undefined;
+  return getOrInsert(parsed, configMap!, () =>
+    parseVersioned('pod-template', text, `the ConfigMap ${configMap!.metadata.name}`),
+  );
 }
 
 /** Renders a node's ConfigMap. Returns undefined until Kubernetes has assigned all listener addresses. */
