@@ -11,6 +11,7 @@ import { renderCode, withoutOtherCode } from './code.ts';
 import { renderCodePaths } from './code-paths.ts';
 import { renderCoverage } from './coverage.ts';
 import { renderDashboard } from './dashboard.ts';
+import { renderFormats } from './formats.ts';
 import { renderKips } from './kips.ts';
 import { renderMetrics } from './metrics.ts';
 import { pluginPages } from './plugins.ts';
@@ -39,6 +40,7 @@ const documents: Readonly<Record<string, (old: string) => string>> = {
   'docs/client/testing.md': renderRunCode,
   'docs/client/transactions.md': renderRunCode,
   ...Object.fromEntries(Object.entries(pages).map(([name, text]) => [name, () => text])),
+  'docs/compatibility.md': (old) => renderFormats(root, old),
   'docs/connect/writing-connectors.md': (old) => renderCode(root, old),
   'docs/coverage.md': () =>
     renderCoverage([
