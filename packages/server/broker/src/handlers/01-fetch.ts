@@ -211,9 +211,8 @@ class FetchCall implements FetchWatcher {
       bytes += sizeOf(result);
       const isError = result.errorCode !== ErrorCode.NONE && !isRejected(result);
       if (isError || result.diverging !== undefined || result.preferredReadReplica >= 0) mustRespond = true;
-      // Respond as soon as records from remote storage are available. Waiting for new appends would not enlarge this
-      // result.
-      if (result.remote === 'read' && sizeOf(result) > 0) mustRespond = true;
+      // Waiting for new appends would not enlarge a result from remote storage or from an older segment.
+      if (sizeOf(result) > 0 && (result.remote === 'read' || result.read!.isInOlderSegment)) mustRespond = true;
       waitsForRemote ||= typeof result.remote === 'object';
     }
     this.#readableBytes += bytes;

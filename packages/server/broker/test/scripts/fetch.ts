@@ -97,7 +97,7 @@ async function waits(r: Recorder): Promise<void> {
   const topic = 'fetch-wait';
   await makeTopic(r, topic);
 
-  const timed = async (request: FetchRequest, act?: () => Promise<void>): Promise<unknown> => {
+  const timed = async (request: FetchRequest, act?: () => Promise<void>) => {
     const started = performance.now();
     const response = r.start<FetchResponse>(api, 12, request, 'waiter');
     await act?.();
@@ -122,6 +122,12 @@ async function waits(r: Recorder): Promise<void> {
   r.note('too few records: responds at max wait', await timed(fetch({ topic, minBytes: 10_000, maxWaitMs: 300 })));
   r.note('an error does not wait', await timed(fetch({ ...long, offset: 99 })));
   r.note('an unknown topic does not wait', await timed(fetch({ ...long, topic: 'fetch-none' })));
+
+  const rolled = 'fetch-rolled';
+  await makeTopic(r, rolled, { configs: { 'segment.bytes': String(1 << 20) } });
+  for (const size of [600_000, 1, 600_000]) await append(r, rolled, ['x'.repeat(size)]);
+  const { responded } = await timed(fetch({ topic: rolled, offset: 1, minBytes: 10_000, maxWaitMs: 20_000 }));
+  r.note('too few records at the end of an older segment: responds at once', responded);
 }
 
 async function epochs(r: Recorder, topicId: string): Promise<void> {

@@ -43,6 +43,7 @@ describe('reading', () => {
       errorCode: ErrorCode.NONE,
       fetchOffset: { offset: 3, segmentBaseOffset: 0, position: result.fetchOffset.position },
       firstEntryIncomplete: true,
+      isInOlderSegment: false,
       abortedTransactions: null,
       logStartOffset: 0,
       logEndOffset: 6,

@@ -89,7 +89,8 @@ function readFrom(state: LogState, start: Start, bound: LogOffsetMetadata, optio
     segmentBaseOffset: segment.baseOffset,
     position: place.position,
   };
-  const endPosition = segment.baseOffset < bound.segmentBaseOffset ? segment.size : bound.position;
+  const isInOlderSegment = segment.baseOffset < bound.segmentBaseOffset;
+  const endPosition = isInOlderSegment ? segment.size : bound.position;
   const isBeyond = segment.baseOffset > bound.segmentBaseOffset || endPosition <= place.position;
   const maxBytes = options.minOneMessage ? Math.max(options.maxBytes, place.size) : options.maxBytes;
   if (maxBytes === 0 || isBeyond) return noRecords(state, fetchOffset, options.upperBound);
@@ -100,6 +101,7 @@ function readFrom(state: LogState, start: Start, bound: LogOffsetMetadata, optio
     result.abortedTransactions = findAborted(state, start, options.startOffset, length);
   result.records = bytesOf(state, start, length, options.mayCopy === true);
   result.firstEntryIncomplete = maxBytes < place.size;
+  result.isInOlderSegment = isInOlderSegment;
   return result;
 }
 
@@ -222,6 +224,7 @@ function newResult(state: LogState, errorCode: ErrorCode, fetchOffset: LogOffset
     records: EMPTY_BYTES,
     fetchOffset,
     firstEntryIncomplete: false,
+    isInOlderSegment: false,
     abortedTransactions: null,
     logStartOffset: state.logStartOffset,
     logEndOffset: state.logEnd.offset,

@@ -116,6 +116,8 @@ export interface ReadResult {
   readonly fetchOffset: LogOffsetMetadata;
   /** True if even the first batch exceeds `maxBytes`. */
   readonly firstEntryIncomplete: boolean;
+  /** True if the records are in an earlier segment than the upper bound. A read never continues in the next segment. */
+  readonly isInOlderSegment: boolean;
   /** Aborted transactions whose records the consumer must skip; null unless reading up to `lastStable`. */
   readonly abortedTransactions: readonly AbortedTxn[] | null;
   readonly logStartOffset: number;
