@@ -8,6 +8,7 @@ import { meaningOfHandshakeFailure } from './handshake-failure.ts';
 import type { TlsUse } from './tls-use.ts';
 
 const HANDSHAKE_TIMEOUT_MS = 30_000;
+const CLIENT_AUTH_OID = '1.3.6.1.5.5.7.3.2';
 
 /** Returns the earliest expiry time of all certificates in a keystore, in milliseconds since the epoch. */
 export function expiryMs({ keys }: ServerTls['keyStore']): number {
@@ -68,8 +69,25 @@ export class ListenerTls implements TlsUse {
 
   #load(config: BrokerConfig): ServerTls {
     const configs = config.forListener(this.listener);
-    return serverTlsOptions(configs, clientAuthOf(this.#endpoint, config), this.#readFile);
+    const clientAuth = clientAuthOf(this.#endpoint, config);
+    const loaded = serverTlsOptions(configs, clientAuth, this.#readFile);
+    if (clientAuth !== 'none' && this.listener === config.listeners.interBroker.name) checkClientUsage(loaded);
+    return loaded;
   }
+}
+
+/**
+ * With mTLS between brokers, a node's certificate is also its client certificate. Without this check, a renewal that
+ * is valid only for servers would seem to work until the replica fetchers reconnect.
+ *
+ * @throws ConfigError
+ */
+function checkClientUsage({ keyStore }: ServerTls): void {
+  // Node calls the extended key usage `keyUsage`. A certificate without that extension is valid for any purpose.
+  if (keyStore.keys.some(({ chain }) => chain[0]?.keyUsage?.includes(CLIENT_AUTH_OID) ?? true)) return;
+  const text = 'Extended key usage does not permit use for TLS client authentication.';
+  const advice = 'Brokers need it for mTLS with each other; issue the certificate with serverAuth and clientAuth.';
+  throw new ConfigError('ssl.keystore.location', null, '', `${text} ${advice}`);
 }
 
 /**

@@ -105,6 +105,24 @@ test('keeps its certificates on all listeners if the new one has expired, or its
   }
 });
 
+test('rejects a renewal that is valid only for servers if the brokers authenticate each other with it', (t) => {
+  const trust = { 'ssl.truststore.type': 'PEM', 'ssl.truststore.certificates': ca.cert.replaceAll('\n', ' ') };
+  for (const [clientAuth, outcome] of [
+    ['required', /^cannot use the new certificates/],
+    ['none', /^new connections use/],
+  ] as const) {
+    const { clock, lines, file } = setUp(t, { ...trust, 'ssl.client.auth': clientAuth });
+    clock.advance(CHECK_MS);
+    lines.length = 0;
+
+    const { key, cert } = ca.issueForServer('broker', ['localhost']);
+    writeFileSync(file, key + cert);
+    clock.advance(CHECK_MS);
+    clock.advance(CHECK_MS);
+    assert.match(lines[0]!, outcome);
+  }
+});
+
 test('the metric shows the expiry of the certificate in use, and not that of a rejected renewal', (t) => {
   const { tls, clock, file } = setUp(t);
   const metrics = new MetricsRegistry();

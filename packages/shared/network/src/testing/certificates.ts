@@ -17,6 +17,8 @@ const COMMON_NAME = Buffer.from('0603550403', 'hex');
 const SUBJECT_ALTERNATIVE_NAME = Buffer.from('0603551d11', 'hex');
 /** The extension basicConstraints with CA:TRUE. */
 const CA_CONSTRAINT = Buffer.from('300f0603551d130101ff040530030101ff', 'hex');
+/** The extension extKeyUsage with serverAuth alone. */
+const SERVER_ONLY = Buffer.from('30130603551d25040c300a06082b06010505070301', 'hex');
 
 /** Signs certificates. */
 export class CertificateAuthority {
@@ -36,8 +38,16 @@ export class CertificateAuthority {
    * gives an expired certificate. `hosts` are the names and IPv4 addresses that clients may connect to.
    */
   issue(name: string, hosts: readonly string[] = [], validMs = VALIDITY_MS): Identity {
+    return this.#issue(name, validMs, hosts.length === 0 ? [] : [alternativeNames(hosts)]);
+  }
+
+  /** Like `issue`, for a certificate that clients cannot authenticate with. */
+  issueForServer(name: string, hosts: readonly string[]): Identity {
+    return this.#issue(name, VALIDITY_MS, [alternativeNames(hosts), SERVER_ONLY]);
+  }
+
+  #issue(name: string, validMs: number, extensions: readonly Uint8Array[]): Identity {
     const { publicKey, privateKey } = newKeys();
-    const extensions = hosts.length === 0 ? [] : [alternativeNames(hosts)];
     return {
       cert: this.#certify(name, publicKey, validMs, ...extensions),
       key: privateKey.export({ type: 'pkcs8', format: 'pem' }) as string,
