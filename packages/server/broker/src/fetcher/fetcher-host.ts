@@ -55,6 +55,8 @@ export class FetcherHost {
   readonly fetchRate: GaugeRead;
   #requests = 0;
   #nextWarningMs = Number.NEGATIVE_INFINITY;
+  /** When the next warning of failed fetches is due; undefined if the last fetch has succeeded. */
+  #failureWarningMs: number | undefined;
   #isStopped = false;
   #isRunning = false;
   #wake: (() => void) | undefined;
@@ -119,7 +121,7 @@ export class FetcherHost {
   }
 
   async #fetch(session: SessionRequest, untilMs = Number.POSITIVE_INFINITY): Promise<void> {
-    const { channel, nodeId, brokerEpoch, minBytes, maxBytes, requestTimeoutMs, clock, logger } = this.#options;
+    const { channel, nodeId, brokerEpoch, minBytes, maxBytes, requestTimeoutMs, clock } = this.#options;
     const leftMs = Math.max(0, Math.ceil(untilMs - clock.monotonicMs()));
     const maxWaitMs = Math.min(this.#options.maxWaitMs, leftMs);
     this.#requests++;
@@ -140,12 +142,25 @@ export class FetcherHost {
       .exchange(fetchApi, request, requestTimeoutMs, onResponse)
       .catch((error: unknown) => {
         if (!(error instanceof TransportError || error instanceof StateError)) throw error;
-        logger.debug({ error: error.message }, 'cannot fetch from leader');
+        if (!this.#isStopped) this.#logFailure(error);
         return undefined;
       });
     if (this.#isStopped) return;
-    if (outOfRange === undefined) this.#fetcher.onFailure(clock.monotonicMs());
-    else for (const each of outOfRange) await this.#reset(each);
+    if (outOfRange === undefined) return this.#fetcher.onFailure(clock.monotonicMs());
+    this.#failureWarningMs = undefined;
+    for (const each of outOfRange) await this.#reset(each);
+  }
+
+  /** Warns only of failures that last, because every restart of a leader causes a few. */
+  #logFailure({ message }: Error): void {
+    const { clock, logger } = this.#options;
+    const nowMs = clock.monotonicMs();
+    this.#failureWarningMs ??= nowMs + WARNING_INTERVAL_MS;
+    if (nowMs < this.#failureWarningMs) logger.debug({ error: message }, 'cannot fetch from leader');
+    else {
+      this.#failureWarningMs = nowMs + WARNING_INTERVAL_MS;
+      logger.warn({ error: message, partitions: this.size }, 'a follower keeps failing to fetch from its leader');
+    }
   }
 
   /**
