@@ -7,7 +7,9 @@ test('a follower warns once its fetches have failed for ten seconds, and again o
   let warnings = 0;
   const logger: Logger = {
     ...silentLogger,
-    warn: (_fields, message) => void (warnings += Number(message.startsWith('a follower keeps failing'))),
+    warn: (_fields, message) => {
+      if (message.startsWith('a follower keeps failing')) warnings++;
+    },
     child: () => logger,
   };
   const properties = {
