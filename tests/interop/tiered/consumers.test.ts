@@ -5,11 +5,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Kafka } from '@skarab/client';
+import { DistantStore } from '@skarab/object-store/testing';
 import { simulateDelay } from '../../harness/delays.ts';
 import { startDistantLink } from '../../harness/distant-link.ts';
 import { until } from '../../harness/eventually.ts';
 import { type KafkaJvm, requireKafkaJvm, startBrokerProcess } from '../../harness/kafka-jvm/jvm.ts';
-import { DistantStore } from '../../harness/tiered/distant-store.ts';
 import { pollUntil } from '../cluster/harness.ts';
 import { requireThirdParty, skarab } from '../harness.ts';
 import { JavaProcess } from '../jvm-tools/java-process.ts';

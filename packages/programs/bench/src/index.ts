@@ -6,6 +6,7 @@ export { cpuSecondsOf, resetPeak, residentIn, residentOf } from './process/proc-
 export { benchmarkDocuments } from './publish/documents.ts';
 export { describeResults, type Results, renderComparison } from './report/comparison.ts';
 export { selectByName } from './scenarios/catalogue.ts';
+export { aivenProperties } from './systems/aiven-plugin.ts';
 export { JvmInstallation } from './systems/jvm-installation.ts';
 export { ClassicMember } from './wire/classic-member.ts';
 export { ConsumerMember } from './wire/consumer-member.ts';

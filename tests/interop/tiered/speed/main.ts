@@ -11,6 +11,7 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
+  aivenProperties,
   describeResults,
   JvmInstallation,
   LineProcess,
@@ -22,10 +23,10 @@ import {
 import { Progress } from '@skarab/command-line';
 import { exitOnSignals } from '../../../harness/cluster/exit-on-signals.ts';
 import { requireKafkaJvm } from '../../../harness/kafka-jvm/jvm.ts';
-import { requireThirdParty, skarab } from '../../harness.ts';
+import { skarab } from '../../harness.ts';
 import { brokerCases, ON_EVENT_LOOP } from './broker-cases.ts';
 import { startsWith } from './many-segments.ts';
-import { MIB, pluginSystem, Stage, type System } from './stage.ts';
+import { MIB, Stage, type System } from './stage.ts';
 
 /** For each kind of load. Both brokers and the Java clients compile their code for about that long. */
 const WARM_UP_MS = 20_000;
@@ -39,15 +40,17 @@ const selected = selectByName([...brokerCases, startCase], scenarios ?? ['*']);
 const cases = brokerCases.filter((one) => selected.includes(one));
 const progress = new Progress(process.stderr);
 const demand = { skip: (reason?: string) => assert.fail(reason) };
-const ours: System = { distribution: skarab, propertiesOf: (store) => store.brokerProperties };
+const ours: System = { distribution: skarab, propertiesOf: async (store) => store.brokerProperties };
 
 await using cleanUp = new AsyncDisposableStack();
 const directory = cleanUp.use(await mkdtempDisposable(join(tmpdir(), 'skarab-bench-'))).path;
-const driver = await LineProcess.start('the Java driver', await (await JvmInstallation.open()).driver());
+const installation = await JvmInstallation.open();
+const driver = await LineProcess.start('the Java driver', await installation.driver());
 cleanUp.defer(() => driver.close());
 
 async function theirs(): Promise<System> {
-  return pluginSystem((await requireKafkaJvm(demand))!, (await requireThirdParty(demand, 'aiven'))!.aiven, directory);
+  const distribution = (await requireKafkaJvm(demand))!;
+  return { distribution, propertiesOf: (store) => aivenProperties(installation, store.bucketUrl, directory) };
 }
 
 const results = new Map(cases.map((one) => [one, new Map<string, Results[]>()]));

@@ -4,19 +4,17 @@
  */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cpuSecondsOf, type LineProcess, readCpu } from '@skarab/bench';
 import { type Admin, Kafka, type OffsetSpec } from '@skarab/client';
+import { DistantStore } from '@skarab/object-store/testing';
 import { ApiKey, newProduceRequest, newTopicProduceData, type ProduceResponse } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
 import type { NodeProcess } from '../../../harness/cluster/node-process.ts';
 import { ProcessCluster } from '../../../harness/cluster/process-cluster.ts';
-import { type Distribution, type KafkaJvm, runProgram } from '../../../harness/kafka-jvm/jvm.ts';
+import type { Distribution } from '../../../harness/kafka-jvm/jvm.ts';
 import { waitForTopics } from '../../../harness/raw-client/brokers.ts';
 import { RawClient } from '../../../harness/raw-client/raw-client.ts';
-import { DistantStore } from '../../../harness/tiered/distant-store.ts';
 
 export const MIB = 1 << 20;
 export const RECORD_BYTES = 1024;
@@ -36,38 +34,7 @@ const TIERING = {
 
 export interface System {
   readonly distribution: Distribution;
-  propertiesOf(store: DistantStore, nodeId: number): Record<string, string>;
-}
-
-/** The plugin has the cache, the prefetch and the limit on uploads that its README recommends. */
-export async function pluginSystem(jvm: KafkaJvm, plugin: string, directory: string): Promise<System> {
-  const source = join(import.meta.dirname, 'HttpStorage.java');
-  const { code, stderr } = await runProgram(
-    jvm.javac,
-    ['-cp', `${jvm.classpath}:${plugin}`, '-d', directory, source],
-    {},
-  );
-  assert.equal(code, 0, stderr);
-  for (const nodeId of [1, 2]) await mkdir(join(directory, `cache-${nodeId}`));
-
-  return {
-    distribution: jvm,
-    propertiesOf: (store, nodeId) => ({
-      'remote.log.storage.manager.class.name': 'io.aiven.kafka.tieredstorage.RemoteStorageManager',
-      'remote.log.storage.manager.class.path': `${plugin}:${directory}`,
-      'remote.log.metadata.manager.listener.name': 'PLAINTEXT',
-      'rsm.config.storage.backend.class': 'HttpStorage',
-      'rsm.config.storage.bucket.url': store.bucketUrl,
-      'rsm.config.chunk.size': String(4 * MIB),
-      'rsm.config.fetch.chunk.cache.class': 'io.aiven.kafka.tieredstorage.fetch.cache.DiskChunkCache',
-      'rsm.config.fetch.chunk.cache.path': join(directory, `cache-${nodeId}`),
-      'rsm.config.fetch.chunk.cache.size': String(16_384 * MIB),
-      'rsm.config.fetch.chunk.cache.prefetch.max.size': String(16 * MIB),
-      // The default is the number of cores, which would limit the prefetch on a small machine.
-      'rsm.config.fetch.chunk.cache.thread.pool.size': '16',
-      'rsm.config.upload.rate.limit.bytes.per.second': String(100 * MIB),
-    }),
-  };
+  propertiesOf(store: DistantStore): Promise<Readonly<Record<string, string>>>;
 }
 
 /** @throws Error after three minutes. */
@@ -86,9 +53,10 @@ export class Stage implements AsyncDisposable {
 
   static async start({ distribution, propertiesOf }: System, driver: LineProcess): Promise<Stage> {
     const store = await DistantStore.start(50, 80e6);
-    const nodes = (['broker,controller', 'broker'] as const).map((roles, index) => {
-      return { id: index + 1, roles, distribution, properties: propertiesOf(store, index + 1) };
-    });
+    const nodes = [
+      { id: 1, roles: 'broker,controller', distribution, properties: await propertiesOf(store) },
+      { id: 2, roles: 'broker', distribution, properties: await propertiesOf(store) },
+    ] as const;
     const stage = new Stage(store, await ProcessCluster.prepare({ nodes, properties: TIERING }), driver);
     await stage.node.start();
     return stage;

@@ -4,7 +4,7 @@ import { type Ratio, type Verdict, verdictOf } from '../stats/ratio.ts';
 import { type Comparison, compare, type Published } from './published.ts';
 
 const GROUPS: Readonly<Record<string, readonly (readonly [scenario: string, metric: MetricName, label: string])[]>> = {
-  'Three nodes, three replicas and TLS, at a fixed rate': [
+  'Three nodes, three replicas, TLS and tiered storage, at a fixed rate': [
     ['production', 'brokerUsPerRecord', 'CPU time per record'],
     ['production', 'p99Ms', 'End-to-end latency, p99'],
     ['production', 'rssPeakMiB', 'Memory of all nodes'],

@@ -19,6 +19,7 @@ export const metrics = {
   requestsPerSecond: metric('requests/s', '/s', 'higher'),
   mbPerSecond: metric('MB/s', 'MB/s', 'higher'),
   neighbourMbPerSecond: metric('MB/s of the other client', 'MB/s', 'neither'),
+  tieredMbPerSecond: metric('MB/s to the store', 'MB/s', 'neither'),
   brokerUsPerRecord: metric('broker CPU µs/record', 'µs', 'lower'),
   brokerUsPerRequest: metric('broker CPU µs/request', 'µs', 'lower'),
   brokerMsPerMb: metric('broker CPU ms/MB', 'ms', 'lower'),

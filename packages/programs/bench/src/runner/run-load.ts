@@ -31,6 +31,8 @@ export interface LoadContext {
 
 /** The warm-up ends in time for this many rounds, with two runs to spare. */
 const RESERVED_ROUNDS = 6;
+/** It also leaves this many runs to each system that is warmed up later. */
+const RESERVED_WARMUP_RUNS = 4;
 /** A new server has runs of at least this length, to spend less time between runs. Longer ones would fill the disk. */
 const NEW_SERVER_RUN_SECONDS = 5;
 
@@ -52,10 +54,11 @@ export class LoadRunner {
 
   async run(systems: readonly SystemUnderTest[]): Promise<void> {
     const { servers, runSize, deadlineMs, onRun } = this.#context;
-    // The null broker needs no warm-up. JVMs are last, so that they get all the time that the others don't need.
+    // The null broker needs no warm-up. JVMs are first, because they stay warm: V8 discards its optimized code if a
+    // process is idle for a minute.
     const cold = systems.filter(({ storesRecords }) => storesRecords);
-    for (const system of cold.toSorted((a, b) => (a.minWarmupSeconds ?? 0) - (b.minWarmupSeconds ?? 0)))
-      await this.#warmUp(system, systems.length);
+    cold.sort((a, b) => (b.minWarmupSeconds ?? 0) - (a.minWarmupSeconds ?? 0));
+    for (const [index, system] of cold.entries()) await this.#warmUp(system, cold.slice(index + 1), systems.length);
 
     for (const { system, round } of alternate(systems, runSize.rounds, deadlineMs, now)) {
       if (this.#failed.has(system)) continue;
@@ -69,14 +72,23 @@ export class LoadRunner {
     }
   }
 
-  async #warmUp(system: SystemUnderTest, systemCount: number): Promise<void> {
-    const { servers, runSize, deadlineMs, onRun, onWarmupRun, onNotWarm } = this.#context;
+  /** Returns for how many seconds a system warms up at least, whatever its results. */
+  #dueSecondsOf(system: SystemUnderTest): number {
+    const { servers, runSize } = this.#context;
     const isNew = !servers.isRunning(system, this.#scenario.server);
-    let dueSeconds = isNew && runSize.awaitsMinWarmup ? (system.minWarmupSeconds ?? 0) : 0;
+    return isNew && runSize.awaitsMinWarmup ? (system.minWarmupSeconds ?? 0) : 0;
+  }
+
+  /** Leaves time for the warm-up of the `later` systems, and for the rounds of all. */
+  async #warmUp(system: SystemUnderTest, later: readonly SystemUnderTest[], systemCount: number): Promise<void> {
+    const { runSize, onRun, onWarmupRun, onNotWarm } = this.#context;
+    const deadlineMs = later.reduce((ms, one) => ms - 1000 * this.#dueSecondsOf(one), this.#context.deadlineMs);
+    const reservedRuns = RESERVED_ROUNDS * systemCount + RESERVED_WARMUP_RUNS * later.length + 2;
+    let dueSeconds = this.#dueSecondsOf(system);
     const runs: Measurement[] = [];
 
     while (dueSeconds > 0 || !isWarm(runs)) {
-      const isLate = runs.length > 0 && now() + (RESERVED_ROUNDS * systemCount + 2) * this.#runMs > deadlineMs;
+      const isLate = runs.length > 0 && now() + reservedRuns * this.#runMs > deadlineMs;
       if (dueSeconds <= 0 && (isLate || runs.length >= runSize.maxWarmups)) return onNotWarm(system);
 
       const startMs = now();

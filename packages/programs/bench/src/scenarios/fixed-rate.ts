@@ -7,7 +7,7 @@ import { formatValue, type Measurement } from '../report/metrics.ts';
 import { THREE_NODES } from '../systems/server-kind.ts';
 import { measure } from './measure.ts';
 import type { LoadScenario, Target } from './scenario.ts';
-import { securedServer } from './tls.ts';
+import { SEGMENT_MIB, startTiering, TIERED_CLUSTER } from './tiered-cluster.ts';
 
 const PARTITIONS = 12;
 const PRODUCTION = { rate: 10_000, clients: 4, consumers: 4, linger: 20 };
@@ -33,7 +33,8 @@ const production: LoadScenario = {
   kind: 'load',
   name: 'production',
   about:
-    `Three combined nodes, RF 3, min ISR 2, acks=all, TLS 1.3 for clients and between nodes. ${PRODUCTION.clients} producers send ` +
+    `Three combined nodes, RF 3, min ISR 2, acks=all, TLS 1.3 for clients and between nodes, and tiered storage with ` +
+    `segments of ${SEGMENT_MIB} MiB. ${PRODUCTION.clients} producers send ` +
     `${PRODUCTION.rate.toLocaleString('en')} records of 1 KiB a second in total (no keys, linger ${PRODUCTION.linger} ms), and ` +
     `${PRODUCTION.consumers} consumers share the ${PARTITIONS} partitions. Latency is end to end; CPU and memory are totals of all nodes.`,
   metrics: [
@@ -43,15 +44,22 @@ const production: LoadScenario = {
     'p50Ms',
     'ackP99Ms',
     'rssPeakMiB',
+    'tieredMbPerSecond',
     'brokerCores',
     'clientCores',
   ],
   set: 'full',
   needsStorage: true,
   partitions: PARTITIONS,
-  server: securedServer('SSL', 3),
+  server: TIERED_CLUSTER,
+  fill: (target) => startTiering(target, PARTITIONS),
   lengthFactor: 2,
-  run: (target) => send(target, PRODUCTION),
+  run: async (target) => {
+    const store = target.server.store!;
+    const startBytes = store.receivedBytes;
+    const run = await send(target, PRODUCTION);
+    return { ...run, tieredMbPerSecond: (store.receivedBytes - startBytes) / 1e6 / run.seconds! };
+  },
   findFault: findBacklog,
 };
 

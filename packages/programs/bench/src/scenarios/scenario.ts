@@ -56,7 +56,7 @@ export interface LoadScenario extends Common {
   readonly partitions: number;
   /** Default: one node. The replication factor is the number of nodes. */
   readonly server?: ServerKind;
-  /** Fills the topic, which all runs then share. If `fill` is undefined, every run has a new topic. */
+  /** Fills or configures the topic, which all runs then share. If `fill` is undefined, every run has a new topic. */
   readonly fill?: (target: Target) => Promise<void>;
   /** Multiplies the duration of each run, for example because tail latency needs more samples. Default: 1. */
   readonly lengthFactor?: number;

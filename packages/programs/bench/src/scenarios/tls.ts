@@ -4,7 +4,7 @@
  */
 import { writeFile } from 'node:fs/promises';
 import { CertificateAuthority } from '@skarab/network/testing';
-import { freePort, HOST } from '../systems/node-files.ts';
+import { freePort, HOST, type Properties } from '../systems/node-files.ts';
 import { Server } from '../systems/server.ts';
 import type { ServerKind } from '../systems/server-kind.ts';
 import { CONNECTIONS, connectionScenario } from './connections.ts';
@@ -18,8 +18,15 @@ const SCRAM = {
     'org.apache.kafka.common.security.scram.ScramLoginModule required;',
 };
 
-/** Returns a server with a secured listener for clients. Several nodes also use TLS for replication and the quorum. */
-export function securedServer(protocol: 'SSL' | 'SASL_SSL', size = 1): ServerKind {
+/**
+ * Returns a server with a secured listener for clients. Several nodes also use TLS for replication and the quorum.
+ * `additional` returns further properties for each node.
+ */
+export function securedServer(
+  protocol: 'SSL' | 'SASL_SSL',
+  size = 1,
+  additional?: () => Promise<Properties>,
+): ServerKind {
   return {
     async create(system, workDirectory) {
       const ca = new CertificateAuthority('benchmark');
@@ -35,6 +42,7 @@ export function securedServer(protocol: 'SSL' | 'SASL_SSL', size = 1): ServerKin
           'advertised.listeners': `${listeners},SECURED://${address}`,
           'listener.security.protocol.map': `CONTROLLER:${size > 1 ? 'SSL' : 'PLAINTEXT'},PLAINTEXT:PLAINTEXT,SECURED:${protocol}`,
           ...(protocol === 'SASL_SSL' && SCRAM),
+          ...(await additional?.()),
           'ssl.keystore.type': 'PEM',
           'ssl.keystore.key': inline(key),
           'ssl.keystore.certificate.chain': inline(cert),

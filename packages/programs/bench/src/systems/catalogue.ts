@@ -3,6 +3,7 @@
  * of its start script or with a small heap.
  */
 import { availableParallelism } from 'node:os';
+import { aivenProperties } from './aiven-plugin.ts';
 import type { JvmInstallation } from './jvm-installation.ts';
 import type { NodeFiles } from './node-files.ts';
 import { nullBrokerProgram, skarabProgram, skarabScripts } from './repository.ts';
@@ -12,7 +13,7 @@ export const systemNames = ['skarab', 'skarab-threads', 'skarab-4-nodes', 'jvm',
 
 export type SystemName = (typeof systemNames)[number];
 
-const SKARAB_WARMUP_SECONDS = 10;
+const SKARAB_WARMUP_SECONDS = 20;
 
 const formatArgs = ({ propertiesFile, formatOptions }: NodeFiles): string[] => [
   'format',
@@ -30,6 +31,7 @@ export const skarabSystem: SystemUnderTest = {
   minWarmupSeconds: SKARAB_WARMUP_SECONDS,
   formatCommand: (files) => ({ program: skarabScripts.storage, args: formatArgs(files) }),
   startCommand: ({ propertiesFile }) => ({ program: skarabScripts.serverStart, args: [propertiesFile] }),
+  storeProperties: async (store) => store.brokerProperties,
   onHost: (nodes) => skarabHost('skarab', nodes),
 };
 
@@ -48,6 +50,7 @@ const skarabHost = (name: SystemName, nodes: number): SystemUnderTest => ({
 /** Runs Skarab with the threads that it would use on eight cores, whatever this machine has. */
 const threadedSystem: SystemUnderTest = {
   name: 'skarab-threads',
+  storeProperties: skarabSystem.storeProperties!,
   storesRecords: true,
   minWarmupSeconds: SKARAB_WARMUP_SECONDS,
   formatCommand: skarabSystem.formatCommand,
@@ -73,6 +76,7 @@ const jvm = (name: SystemName, heap: string, installation: JvmInstallation, args
   minWarmupSeconds: 60,
   formatCommand: (files) => installation.tool('kafka.tools.StorageTool', formatArgs(files)),
   startCommand: ({ propertiesFile }) => installation.server('kafka.Kafka', heap, [propertiesFile, ...args]),
+  storeProperties: (store, directory) => aivenProperties(installation, store.bucketUrl, directory),
   onHost: () => jvm(name, heap, installation, threadsForAllCores()),
 });
 

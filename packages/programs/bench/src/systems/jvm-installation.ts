@@ -55,9 +55,34 @@ export class JvmInstallation {
 
   /** Returns the command for the load driver; compiles it if its source has changed. */
   async driver(): Promise<Command> {
-    const classes = await this.#compileDriver();
+    const classes = await this.compile(javaSources);
     const classpath = `${this.#classpath}:${classes}`;
     return { program: javaProgram('java'), args: [...DRIVER_HEAP, ...this.#toolLogging(), '-cp', classpath, 'Driver'] };
+  }
+
+  /** Compiles the Java files of a directory unless their classes are cached, and returns the directory of those. */
+  async compile(sourceDirectory: string, ...jars: readonly string[]): Promise<string> {
+    const classpath = [this.#classpath, ...jars].join(':');
+    const sources = readdirSync(sourceDirectory)
+      .filter((name) => name.endsWith('.java'))
+      .sort()
+      .map((name) => join(sourceDirectory, name));
+    const hash = createHash('sha256').update(classpath);
+    for (const source of sources) hash.update(readFileSync(source));
+    const cache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
+    const directory = join(cache, 'skarab', `bench-classes-${hash.digest('hex').slice(0, 16)}`);
+    if (existsSync(directory)) return directory;
+
+    await mkdir(dirname(directory), { recursive: true });
+    const temporary = await mkdtemp(`${directory}.`);
+    await runCommand({
+      program: javaProgram('javac'),
+      args: ['-nowarn', '-cp', classpath, '-d', temporary, ...sources],
+    });
+    await rename(temporary, directory).catch((error: unknown) => {
+      if (!existsSync(directory)) throw error;
+    });
+    return directory;
   }
 
   #toolFlags(): string[] {
@@ -66,29 +91,6 @@ export class JvmInstallation {
 
   #toolLogging(): string[] {
     return [`-Dlog4j2.configurationFile=file:${join(this.#home, 'conf/tool-log4j2.properties')}`];
-  }
-
-  async #compileDriver(): Promise<string> {
-    const sources = readdirSync(javaSources)
-      .filter((name) => name.endsWith('.java'))
-      .sort()
-      .map((name) => join(javaSources, name));
-    const hash = createHash('sha256').update(this.#classpath);
-    for (const source of sources) hash.update(readFileSync(source));
-    const cache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
-    const directory = join(cache, 'skarab', `bench-driver-${hash.digest('hex').slice(0, 16)}`);
-    if (existsSync(directory)) return directory;
-
-    await mkdir(dirname(directory), { recursive: true });
-    const temporary = await mkdtemp(`${directory}.`);
-    await runCommand({
-      program: javaProgram('javac'),
-      args: ['-nowarn', '-cp', this.#classpath, '-d', temporary, ...sources],
-    });
-    await rename(temporary, directory).catch((error: unknown) => {
-      if (!existsSync(directory)) throw error;
-    });
-    return directory;
   }
 }
 

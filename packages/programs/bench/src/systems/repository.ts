@@ -33,6 +33,7 @@ export function describeCommit(): string {
 }
 
 export const kafkaJvmScript = join(root, 'tests/harness/kafka-jvm/kafka-jvm');
+export const interopInstaller = join(root, 'tests/interop/install');
 export const javaSources = join(root, 'packages/programs/bench/java');
 export const nullBrokerProgram = join(root, 'packages/programs/bench/src/null-broker/main.ts');
 export const rawLoadProgram = join(root, 'packages/programs/bench/src/load/main.ts');

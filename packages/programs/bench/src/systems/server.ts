@@ -4,9 +4,10 @@
 import { type Admin, type ClientError, Kafka } from '@skarab/client';
 import type { ClientConnection } from '@skarab/connections';
 import { awaitLeaders, now, pause, retry } from '@skarab/load';
+import type { DistantStore } from '@skarab/object-store/testing';
 import type { Options } from '../process/line-process.ts';
 import { childrenOf } from '../process/proc-stat.ts';
-import { type AdditionalProperties, createNodeFiles } from './node-files.ts';
+import { type AdditionalProperties, createNodeFiles, type Properties } from './node-files.ts';
 import { ServerNode } from './server-node.ts';
 import type { SystemUnderTest } from './system.ts';
 
@@ -19,6 +20,8 @@ export class Server {
 
   /** The options that make a load use a secured listener instead of the plain one. */
   securedAccess: Options | undefined;
+  /** The store of tiered storage. It is closed when the server is discarded. */
+  store: DistantStore | undefined;
 
   private constructor(nodes: readonly ServerNode[]) {
     this.nodes = nodes;
@@ -89,6 +92,12 @@ export class Server {
     await this.#awaitServed(admin, name, partitions);
   }
 
+  /** @throws ClientError */
+  async configureTopic(name: string, set: Properties): Promise<void> {
+    await using admin = this.#admin();
+    await admin.alterConfigs({ type: 'TOPIC', name, set });
+  }
+
   /**
    * Deletes a topic, and waits a few seconds at most for its files to disappear, so that `sync` does not write them.
    *
@@ -123,6 +132,7 @@ export class Server {
   /** Kills all nodes and removes their directories. */
   async discard(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.discard()));
+    this.store?.[Symbol.dispose]();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -22,8 +22,9 @@ public class HttpStorage implements StorageBackend {
     @Override
     public long upload(InputStream in, ObjectKey key) throws StorageBackendException {
         try {
-            byte[] part = new byte[PART_SIZE];
-            int size = in.readNBytes(part, 0, PART_SIZE);
+            // A small object gets a small array.
+            byte[] part = in.readNBytes(PART_SIZE);
+            int size = part.length;
             if (size < PART_SIZE) {
                 send("PUT", key.value(), part, size);
                 return size;
