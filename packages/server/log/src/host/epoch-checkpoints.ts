@@ -28,6 +28,11 @@ export class EpochCheckpoints {
   readonly #onError: (log: PartitionLog, error: StorageError) => void;
   readonly #dirty = new Set<PartitionLog>();
   readonly #writing = new Map<PartitionLog, Promise<void>>();
+  /**
+   * The write in flight in each partition directory. If a topic is recreated, the deleted log's write may still be in
+   * flight. It would rename the new log's temporary file, so the new log waits for it.
+   */
+  readonly #inFlight = new Map<string, Promise<void>>();
   #isScheduled = false;
 
   constructor(owner: EpochCheckpointsOwner, onError: (log: PartitionLog, error: StorageError) => void) {
@@ -62,27 +67,35 @@ export class EpochCheckpoints {
 
   async #write(log: PartitionLog): Promise<void> {
     const { state } = log;
-    const { storage } = this.#owner;
 
     try {
       while (this.#dirty.delete(log) && !state.isClosed) {
         const { directory } = state;
+        while (this.#inFlight.has(directory)) await this.#inFlight.get(directory)!.catch(() => {});
         try {
-          const path = `${directory}/${LEADER_EPOCH_CHECKPOINT}`;
-          await this.#limits.of(log.logDir).run(async () => {
-            const replace = (): Promise<void> => storage.replaceFileDurably(path, encodeEpochs(state.epochs.entries));
-            if (directory === state.directory) await deferring(storage, directory, replace);
-            else this.#dirty.add(log);
-          });
+          const written = this.#limits.of(log.logDir).run(() => this.#replace(log, directory));
+          this.#inFlight.set(directory, written);
+          await written;
         } catch (error) {
           if (!(error instanceof StorageError)) throw error;
           // The partition directory was renamed during the write: retry in the new one.
           if (directory !== state.directory) this.#dirty.add(log);
           else if (!state.isClosed) this.#onError(log, error);
+        } finally {
+          this.#inFlight.delete(directory);
         }
       }
     } finally {
       this.#writing.delete(log);
     }
+  }
+
+  async #replace(log: PartitionLog, directory: string): Promise<void> {
+    const { state } = log;
+    const { storage } = this.#owner;
+    const path = `${directory}/${LEADER_EPOCH_CHECKPOINT}`;
+    const replace = (): Promise<void> => storage.replaceFileDurably(path, encodeEpochs(state.epochs.entries));
+    if (directory === state.directory) await deferring(storage, directory, replace);
+    else this.#dirty.add(log);
   }
 }
