@@ -147,6 +147,14 @@ groups:
         annotations:
           summary: "{{ $value }} replicas keep their segments, because remote storage has not confirmed the copies"
           runbook: docs/monitoring/README.md#kafkalocalretentionblocked
+      - alert: KafkaTieredReplicaUnavailable
+        expr: sum by (cluster) (skarab_tiered_unavailable_replicas) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} replicas withhold records, because they cannot be reconciled with remote storage"
+          runbook: docs/monitoring/README.md#kafkatieredreplicaunavailable
       - alert: KafkaRemoteStorageFailing
         expr: >-
           sum by (cluster) (

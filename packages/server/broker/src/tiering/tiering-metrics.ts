@@ -25,6 +25,11 @@ export function addTieringMetrics(metrics: MetricsRegistry, deps: TieringMetrics
     'Replicas that keep segments beyond local retention, because the store has not confirmed their copies.',
     () => deps.manager.blockedCount,
   );
+  metrics.gauge(
+    'skarab_tiered_unavailable_replicas',
+    'Replicas that serve none or only some of their records, because their logs could not be reconciled with the store.',
+    () => deps.manager.unavailableCount,
+  );
   addStore(metrics, deps);
 }
 

@@ -80,10 +80,12 @@ test('stays offline for as long as the store is unavailable, and says how to ove
   await tiered.simulation.pass(600_000);
   assert.ok(await isClosed(tiered));
   assert.ok(tiered.hasWarned('unverified.start.timeout.ms'));
+  assert.equal(tiered.tiering(1).manager.unavailableCount, 1);
 
   tiered.store.script = () => undefined;
   await rebuild(tiered, later);
   await tiered.untilServing();
+  assert.equal(tiered.tiering(1).manager.unavailableCount, 0);
   assert.equal(tiered.log().logEndOffset, 20);
 });
 

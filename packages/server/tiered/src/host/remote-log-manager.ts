@@ -58,6 +58,11 @@ export class RemoteLogManager {
     return [...this.partitions].filter(({ isBlocked }) => isBlocked).length;
   }
 
+  /** The number of replicas that withhold records, because their logs could not be reconciled with the store. */
+  get unavailableCount(): number {
+    return [...this.partitions].filter(({ isUnavailable }) => isUnavailable).length;
+  }
+
   /** Starts the periodic tasks. Call `setReplicas` afterwards. */
   start(): void {
     const { clock, signal } = this.#environment;

@@ -23,7 +23,7 @@ interface TieredPartitionDependencies {
 
 /** The background jobs that a replica runs on demand, each with the message that is logged when it fails. */
 const FAILURES = {
-  repair: 'a log and its remote segments disagree; nothing is deleted, and the records in doubt are not served',
+  repair: 'cannot reconcile a log with remote storage yet; nothing is deleted, and the records in doubt are not served',
   retention: 'local retention waits, because the store has not confirmed the copy of a segment',
 } as const;
 type JobName = keyof typeof FAILURES;
@@ -64,6 +64,11 @@ export class TieredPartition {
   /** True if local segments stay on disk because the last attempt to confirm their remote copies has failed. */
   get isBlocked(): boolean {
     return this.#jobs.get('retention')?.hasFailed === true;
+  }
+
+  /** True if records are not served because the last attempt to reconcile the log with the store has failed. */
+  get isUnavailable(): boolean {
+    return this.#jobs.get('repair')?.hasFailed === true;
   }
 
   /** Starts or stops the tasks of a leader. */
