@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { notesOf, withRelease } from './changelog.ts';
+import { notesOf, withRelease, withVersion } from './changelog.ts';
 
 test('the first release takes over the unreleased lines, and the next one comes before it', () => {
   const first = withRelease('# Changelog\n\n## Unreleased\n\n### Broker\n\n- Old.\n', '0.2.0', ['One,\nin two lines.']);
@@ -14,4 +14,9 @@ test('the first release takes over the unreleased lines, and the next one comes 
 
 test('a version without a section has no notes', () => {
   assert.throws(() => notesOf('# Changelog\n\n## 0.2.10\n', '0.2.1'), /no section 0.2.1;/);
+});
+
+test('replaces the version of Skarab, but not that of other software or a part of an address', () => {
+  const text = (version: string): string => `skarab-${version}.tgz at 10.0.1.0 and 0.1.0.5\n"other": "0.1.0"\n`;
+  assert.equal(withVersion(text('0.1.0'), '0.1.0', '0.2.0'), text('0.2.0'));
 });

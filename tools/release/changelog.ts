@@ -21,3 +21,9 @@ export function notesOf(changelog: string, version: string): string {
     throw new RangeError(`CHANGELOG.md has no section ${version}; run: npm run release:version`);
   return section.slice(version.length).trim();
 }
+
+/** Replaces a version in the lines that mention Skarab, unless it is a part of a longer number such as an address. */
+export function withVersion(text: string, previous: string, version: string): string {
+  const pattern = new RegExp(`(?<![\\d.])${RegExp.escape(previous)}(?!\\.?\\d)`, 'g');
+  return text.replaceAll(/^.*(skarab|YOUR-REPOSITORY).*$/gim, (line) => line.replaceAll(pattern, version));
+}

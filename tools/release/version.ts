@@ -1,15 +1,14 @@
 /**
  * `npm run release:version`: raises the versions as the changesets say, and moves their summaries into CHANGELOG.md. It
- * neither commits nor publishes. With `--notes VERSION`, it only prints the section of that version.
+ * also updates the version in the manuals and examples. It neither commits nor publishes.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { PROGRAM } from '../pack/published.ts';
-import { root } from '../pack/workspaces.ts';
-import { notesOf, withRelease } from './changelog.ts';
+import { manifestOf, root } from '../pack/workspaces.ts';
+import { withRelease, withVersion } from './changelog.ts';
 
 /** The output of `changeset status`. */
 interface ReleasePlan {
@@ -18,9 +17,18 @@ interface ReleasePlan {
 }
 
 const CHANGELOG = join(root, 'CHANGELOG.md');
+/** The files with commands and manifests that name the current version. Benchmarks name the one that they measured. */
+const NAMING_THE_VERSION = ['docs', 'deploy', 'examples', 'tests/long/guide-setup.test.ts', ':!*benchmarks*'];
 
 function npm(...args: readonly string[]): void {
   execFileSync('npm', args, { cwd: root, stdio: 'inherit' });
+}
+
+function updateManuals(version: string): void {
+  const previous = manifestOf(PROGRAM).version;
+  const found = execFileSync('git', ['grep', '-lIF', previous, '--', ...NAMING_THE_VERSION], { cwd: root });
+  for (const file of found.toString().trim().split('\n'))
+    writeFileSync(join(root, file), withVersion(readFileSync(join(root, file), 'utf8'), previous, version));
 }
 
 function release(): void {
@@ -34,10 +42,9 @@ function release(): void {
   npm('exec', '--no', '--', 'changeset', 'version');
   const summaries = changesets.map(({ summary }) => summary).filter((summary) => summary !== '');
   writeFileSync(CHANGELOG, withRelease(readFileSync(CHANGELOG, 'utf8'), version, summaries));
+  updateManuals(version);
   npm('install', '--package-lock-only', '--ignore-scripts');
   console.log(`Review and commit the changes, then push the tag v${version}.`);
 }
 
-const { notes } = parseArgs({ options: { notes: { type: 'string' } } }).values;
-if (notes === undefined) release();
-else console.log(notesOf(readFileSync(CHANGELOG, 'utf8'), notes));
+release();
