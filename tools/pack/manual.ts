@@ -6,8 +6,11 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync }
 import { dirname, join, relative } from 'node:path/posix';
 import { relinked } from './links.ts';
 
-/** The files that are copied. The index of docs/ is excluded, because it links to the manuals of all packages. */
-const SHIPPED = /^(?:docs\/(?!README\.md$)|examples\/)/;
+/**
+ * The files that are copied. The index of docs/ is excluded, because it links to the manuals of all packages. So is the
+ * page about releases, whose addresses only the site fills in.
+ */
+const SHIPPED = /^(?:docs\/(?!README\.md$|deploy\/releases\.md$)|examples\/)/;
 
 /**
  * `readme` is a path from `root`. It is copied without its part for contributors, which begins with the list of files.

@@ -17,6 +17,9 @@ export interface Manifest {
 
 export const root = join(import.meta.dirname, '..', '..');
 
+/** The files at the root that every published artifact must contain. */
+export const LEGAL_FILES = ['LICENSE', 'NOTICE'];
+
 const workspaces = new Map(
   globSync('packages/*/*/package.json', { cwd: root }).map((path) => {
     const manifest = JSON.parse(readFileSync(join(root, path), 'utf8')) as Manifest;

@@ -47,6 +47,7 @@ async function filesOf(target: Target, executable: string, version: string): Pro
     copied('lib/systemd/system/skarab.service'),
     copied('usr/share/lintian/overrides/skarab', 0o644, 'lintian-overrides'),
     copied(`${DOCUMENTS}/copyright`),
+    { path: `${DOCUMENTS}/NOTICE`, mode: 0o644, file: join(root, 'NOTICE') },
     { path: `${DOCUMENTS}/THIRD-PARTY-NOTICES.txt.gz`, mode: 0o644, content: gzipped(await noticesOf(target)) },
     { path: `${DOCUMENTS}/changelog.gz`, mode: 0o644, content: gzipped(changelog) },
   ];
@@ -88,7 +89,8 @@ export async function buildDeb(
   const version = options.version.replace('-', '~');
   const data = completed([...(await filesOf(target, executable, version)), ...replacements]);
 
-  const path = join(directory, `skarab_${version}_${ARCHITECTURES[target.arch]}.deb`);
+  // The file's name has no tilde, because GitHub would rename the download.
+  const path = join(directory, `skarab_${options.version}_${ARCHITECTURES[target.arch]}.deb`);
   using scratch = mkdtempDisposableSync(join(dirname(path), 'deb-'));
   writeFileSync(path, '!<arch>\n');
   appendMember(path, 'debian-binary', Buffer.from('2.0\n'));

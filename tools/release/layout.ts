@@ -4,7 +4,7 @@
  */
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../pack/workspaces.ts';
+import { LEGAL_FILES, root } from '../pack/workspaces.ts';
 import type { Entry } from './archive.ts';
 import { noticesOf } from './notices.ts';
 import { executableName, type Target } from './targets.ts';
@@ -43,7 +43,7 @@ export async function kafkaLayout(target: Target, executable: string, options: L
     ...filesOf('*.properties', 'config').map((name) => {
       return { path: `config/${name}`, mode: 0o644, file: join(root, 'config', name) };
     }),
-    { path: 'LICENSE', mode: 0o644, file: join(root, 'LICENSE') },
+    ...LEGAL_FILES.map((path) => ({ path, mode: 0o644, file: join(root, path) })),
     { path: 'THIRD-PARTY-NOTICES.txt', mode: 0o644, content: await noticesOf(target) },
   ];
 }

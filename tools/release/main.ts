@@ -9,11 +9,11 @@
  *   --debian-packages DIR   the base of the images, from image/download-packages; default: the newest packages are downloaded
  *   --no-images       for a machine without Debian's apt
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { PROGRAM } from '../pack/published.ts';
-import { manifestOf, root } from '../pack/workspaces.ts';
+import { LEGAL_FILES, manifestOf, root } from '../pack/workspaces.ts';
 import { buildCharts } from './charts/charts.ts';
 import { writeChecksums } from './checksums.ts';
 import { buildDownloads, type Downloads } from './downloads.ts';
@@ -69,6 +69,7 @@ const builtImages = executables.size === 0 ? [] : await buildImages(executables,
 const images = builtImages.map((image) => ({ ...image, archive: basename(image.archive) }));
 for (const { name, digest } of images) console.log(`${name}: ${digest}`);
 
+for (const file of LEGAL_FILES) copyFileSync(join(root, file), join(directory, file));
 const charts = [...(await buildCharts(directory)).values()].map((path) => basename(path));
 const manifest = { version: manifestOf(PROGRAM).version, targets: described, images, charts };
 writeFileSync(manifestFile, `${JSON.stringify(manifest, null, 2)}\n`);

@@ -8,7 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { operatorRbacRules } from '@skarab/operator/chart';
 import type { ServiceCode, ServiceDefinition } from '@skarab/service';
 import { PROGRAM } from '../../pack/published.ts';
-import { manifestOf, root } from '../../pack/workspaces.ts';
+import { LEGAL_FILES, manifestOf, root } from '../../pack/workspaces.ts';
 import { type Entry, under, writeTar } from '../archive.ts';
 import { type Schema, valuesLines } from './schema.ts';
 import { clusterValues, crdValues, operatorValues, serviceValues } from './values.ts';
@@ -25,7 +25,7 @@ interface Chart {
 
 const load = (path: string) => import(pathToFileURL(join(root, path)).href);
 
-async function serviceChart(definitionPath: string): Promise<Chart> {
+async function serviceChart(definitionPath: string, image: string): Promise<Chart> {
   const definition = Object.values<ServiceDefinition>(await load(definitionPath))[0]!;
   const code: ServiceCode = (await load(join(dirname(definitionPath), 'index.ts'))).serviceCode;
   const { name, title, defaultPort, bootstrapProperty } = definition;
@@ -33,16 +33,16 @@ async function serviceChart(definitionPath: string): Promise<Chart> {
     name: `skarab-${name}`,
     description: `Skarab's ${title}, for any Kafka cluster`,
     annotations: { kind: 'service', command: name, port: String(defaultPort), bootstrapProperty },
-    values: serviceValues(definition, code),
+    values: serviceValues(definition, code, image),
   };
 }
 
-function operatorChart(): Chart {
+function operatorChart(image: string): Chart {
   return {
     name: 'skarab-operator',
     description: "Runs Skarab clusters from Strimzi's resources",
     annotations: { kind: 'operator' },
-    values: operatorValues(),
+    values: operatorValues(image),
     files: { 'rules.json': JSON.stringify(operatorRbacRules()) },
   };
 }
@@ -80,19 +80,22 @@ function entriesOf({ name, description, annotations, values, files }: Chart, ver
   return under(name, [
     ...Object.entries(texts).map(([path, text]) => ({ path, mode: 0o644, content: `${text}\n` })),
     ...templates.map((path) => ({ path: `templates/${basename(path)}`, mode: 0o644, file: join(root, path) })),
-    { path: 'LICENSE', mode: 0o644, file: join(root, 'LICENSE') },
+    ...LEGAL_FILES.map((path) => ({ path, mode: 0o644, file: join(root, path) })),
   ]);
 }
 
-/** Writes each chart to `NAME-chart-VERSION.tgz` in a directory, and returns the paths by the names of the charts. */
-export async function buildCharts(directory: string): Promise<Map<string, string>> {
+/**
+ * Writes each chart to `NAME-chart-VERSION.tgz` in a directory, and returns the paths by the names of the charts.
+ * `image` is the default of `image.repository`.
+ */
+export async function buildCharts(directory: string, image = 'localhost/skarab'): Promise<Map<string, string>> {
   const { version } = manifestOf(PROGRAM);
   const services = globSync('packages/services/*/src/definition.ts', { cwd: root }).sort();
   const description = 'A Kafka cluster of Skarab nodes, without an operator';
   const charts: Chart[] = [
-    { name: 'skarab', description, annotations: { kind: 'cluster' }, values: clusterValues() },
-    ...(await Promise.all(services.map(serviceChart))),
-    operatorChart(),
+    { name: 'skarab', description, annotations: { kind: 'cluster' }, values: clusterValues(image) },
+    ...(await Promise.all(services.map((path) => serviceChart(path, image)))),
+    operatorChart(image),
     crdChart(),
   ];
   const paths = new Map(charts.map(({ name }) => [name, join(directory, `${name}-chart-${version}.tgz`)]));

@@ -35,6 +35,14 @@ const NETWORK_POLICY: Fields = {
   ),
 };
 
+const imageValues = (repository: string): Schema =>
+  group({
+    repository: value(text('^[\\w][\\w./:-]*$'), repository, 'The image, without its tag.'),
+    tag: value(text('^[\\w.-]*$'), '', 'By default, it is the version of the chart.'),
+    digest: value(text('^(sha256:[0-9a-f]{64})?$'), '', 'It replaces the tag.'),
+    pullPolicy: value(oneOf('IfNotPresent', 'Always', 'Never'), 'IfNotPresent', 'When a node pulls the image.'),
+  });
+
 const POD_VALUES: Fields = {
   networkPolicy: group({
     ...NETWORK_POLICY,
@@ -43,16 +51,6 @@ const POD_VALUES: Fields = {
       [{ podSelector: { matchLabels: { 'skarab.io/client': 'true' } } }],
       'The peers that may use the port for clients, as in a NetworkPolicy. The pods of these charts have this label.',
     ),
-  }),
-  image: group({
-    repository: value(
-      text('^[\\w][\\w./:-]*$'),
-      'localhost/skarab',
-      'The image. None is published yet, so name your own copy.',
-    ),
-    tag: value(text('^[\\w.-]*$'), '', 'By default, it is the version of the chart.'),
-    digest: value(text('^(sha256:[0-9a-f]{64})?$'), '', 'It replaces the tag.'),
-    pullPolicy: value(oneOf('IfNotPresent', 'Always', 'Never'), 'IfNotPresent', 'When a node pulls the image.'),
   }),
   imagePullSecrets: value(listOf(passedOn('name')), [], 'The image pull Secrets, such as [{name: my-registry}].'),
   secrets: value(listOf(text(`^${NAME}$`)), [], 'The names of Secrets. Each is mounted at /mnt/secrets/NAME.'),
@@ -111,7 +109,7 @@ const POD_VALUES: Fields = {
 
 const PROTOCOL = oneOf('PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL');
 
-export function clusterValues(): Schema {
+export function clusterValues(image: string): Schema {
   return group({
     replicas: value(integer(1), 3, 'The number of nodes. Each is a broker.'),
     controllers: value(oneOf(1, 3, 5, 7), 3, 'How many of the nodes are also controllers. It cannot change later.'),
@@ -132,6 +130,7 @@ export function clusterValues(): Schema {
       className: value(text(`^(${NAME})?$`), '', 'Its storage class. By default, it is that of the cluster.'),
     }),
     resources: resources('1Gi'),
+    image: imageValues(image),
     ...POD_VALUES,
   });
 }
@@ -142,7 +141,7 @@ const SERVICE_CONFIGS: Readonly<Record<string, object>> = {
   connect: { 'scheduled.rebalance.max.delay.ms': 0 },
 };
 
-export function serviceValues({ name }: ServiceDefinition, { catalogue }: ServiceCode): Schema {
+export function serviceValues({ name }: ServiceDefinition, { catalogue }: ServiceCode, image: string): Schema {
   const config = serviceConfigSchema(catalogue.settings);
   const address = '[^\\s,]+:[0-9]+';
 
@@ -167,13 +166,13 @@ export function serviceValues({ name }: ServiceDefinition, { catalogue }: Servic
       annotations: value(TEXTS, {}, 'Its annotations, such as those for a load balancer.'),
     }),
     resources: resources('512Mi'),
+    image: imageValues(image),
     ...POD_VALUES,
   });
 }
 
-export function operatorValues(): Schema {
+export function operatorValues(image: string): Schema {
   const shared = [
-    'image',
     'imagePullSecrets',
     'env',
     'metrics',
@@ -202,6 +201,7 @@ export function operatorValues(): Schema {
       { requests: { cpu: '50m', memory: '128Mi' }, limits: { memory: '512Mi' } },
       'The requests and limits of each pod.',
     ),
+    image: imageValues(image),
     ...Object.fromEntries(shared.map((name) => [name, POD_VALUES[name]!])),
   });
 }
