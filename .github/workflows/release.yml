@@ -1,5 +1,5 @@
-# Untested: actionlint checks this file, but the steps after the gate have not run on a runner or without root.
-# It needs the secret NPM_TOKEN in the environment `release`.
+# Untested: actionlint checks this file, and tests/interop/publishing rehearses its commands, but it has not run on a
+# runner. tools/release/publish/README.md lists the variables and secrets that it needs.
 name: Release
 on:
   push:
@@ -23,51 +23,56 @@ jobs:
       - uses: ./.github/actions/debian-sources
       # The release runs the executable for arm64 under QEMU.
       - run: npm run test:install -- arm64
-      - run: npm run pack
-      # After pack, which empties dist.
       - run: npm run release
-      - name: Check that the tag is the version of skarab, and take its notes
-        run: |
-          test -f "dist/npm/skarab-${GITHUB_REF_NAME#v}.tgz"
-          node tools/release/version.ts --notes "${GITHUB_REF_NAME#v}" > dist/npm/notes.md
-      - uses: actions/upload-artifact@v4
-        with:
-          name: packages
-          path: dist/npm
+      - run: npm run test:install -- site-generator
+      - run: npm run release:prepare
+        env:
+          SKARAB_REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}
+          SKARAB_IMAGE_REPOSITORY: ${{ vars.SKARAB_IMAGE_REPOSITORY }}
+          SKARAB_SITE_URL: ${{ vars.SKARAB_SITE_URL }}
       - uses: actions/upload-artifact@v4
         with:
           name: release
           path: dist/release
           compression-level: 0
-  # A job of its own, so that no dependency and no test runs beside the token.
+  # A job of its own, without `npm ci`, so that no dependency and no test runs beside the secrets. After a failure,
+  # run only this job again, so that it has the same files.
   publish:
     needs: build
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 60
     environment: release
     permissions:
       contents: write
+      pages: write
+      # For npm's provenance.
+      id-token: write
     steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
       - uses: actions/setup-node@v5
         with:
           node-version: 26
-      - uses: actions/download-artifact@v5
+          package-manager-cache: false
+      # The versions that tests/interop/install has for the rehearsal.
+      - uses: mamba-org/setup-micromamba@v2
         with:
-          name: packages
+          environment-name: publishing
+          create-args: cosign=3.0.4 skopeo=1.22.0 gh=2.102.0 kubernetes-helm=4.2.0
       - uses: actions/download-artifact@v5
         with:
           name: release
-          path: release
-      - name: Publish the versions that npm does not have yet
+          path: dist/release
+      - run: npm run release:publish -- --tag "$GITHUB_REF_NAME"
+        # A login shell has micromamba's programs on its PATH.
+        shell: bash -el {0}
         env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
-        run: |
-          registry=$(npm config get registry)
-          npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
-          for tarball in ./*.tgz; do
-            package=$(tar -xOf "$tarball" package/package.json | jq -r '.name + "@" + .version')
-            if [ -z "$(npm view "$package" version 2>/dev/null)" ]; then npm publish "$tarball" --access public; fi
-          done
-      - env:
           GH_TOKEN: ${{ github.token }}
-        run: gh release create "$GITHUB_REF_NAME" ./*.tgz release/* --repo "$GITHUB_REPOSITORY" --notes-file notes.md
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+          SKARAB_IMAGE_USERNAME: ${{ secrets.SKARAB_IMAGE_USERNAME }}
+          SKARAB_IMAGE_PASSWORD: ${{ secrets.SKARAB_IMAGE_PASSWORD }}
+          GPG_PRIVATE_KEY: ${{ secrets.GPG_PRIVATE_KEY }}
+          GPG_PASSPHRASE: ${{ secrets.GPG_PASSPHRASE }}
+          COSIGN_PRIVATE_KEY: ${{ secrets.COSIGN_PRIVATE_KEY }}
+          COSIGN_PASSWORD: ${{ secrets.COSIGN_PASSWORD }}

@@ -8,11 +8,12 @@ import { readPages, sidebarOf } from './pages.ts';
 export const GENERATOR = join(import.meta.dirname, 'generator');
 
 /**
- * `base` is the path at which the site will be served. The generator must be installed.
+ * `base` is the path at which the site will be served. `edit` changes the Markdown of each page. The generator must be
+ * installed.
  *
  * @throws Error for a dead link, with the generator's output.
  */
-export function buildSite(outDir: string, base = '/'): void {
+export function buildSite(outDir: string, base = '/', edit = (text: string) => text): void {
   const site = readPages(root);
   // The pages import the generator's modules, so they must lie beside them.
   mkdirSync(join(GENERATOR, '.cache'), { recursive: true });
@@ -20,7 +21,7 @@ export function buildSite(outDir: string, base = '/'): void {
   const pages = join(scratch.path, 'pages');
   for (const [path, text] of site) {
     mkdirSync(dirname(join(pages, path)), { recursive: true });
-    writeFileSync(join(pages, path), text);
+    writeFileSync(join(pages, path), edit(text));
   }
   for (const path of globSync('docs/**/*.{png,svg}', { cwd: root }))
     cpSync(join(root, path), join(pages, 'public', path));
