@@ -16,7 +16,12 @@ const EXECUTABLE_SOURCES = [
   'tools/build/*',
   'tools/release/{embedded,executable,mach-o,portable-executable,targets}.ts',
 ];
-const RELEASE_SOURCES = [...EXECUTABLE_SOURCES, '{bin,config,tools/release}/**', 'deploy/{deb,helm,image}/**', 'NOTICE'];
+const RELEASE_SOURCES = [
+  ...EXECUTABLE_SOURCES,
+  '{bin,config,tools/release}/**',
+  'deploy/{deb,helm,image}/**',
+  'NOTICE',
+];
 
 function digestOf(patterns: readonly string[]): string {
   const digest = createHash('sha256');

@@ -97,6 +97,12 @@ export interface ThirdPartySoftware {
   /** The `node_modules` with CycloneDX's validator. */
   readonly sbom: string;
   readonly actionlint: string;
+  /** The directory with cosign, skopeo, gh and helm. */
+  readonly publishingTools: string;
+  /** The `node_modules` with Verdaccio and Sigstore's mock services. */
+  readonly publishingModules: string;
+  /** The server of Sigstore's transparency log. */
+  readonly rekor: string;
   readonly grpcurl: string;
   /** The directory with Connect's conformance runner and its .proto files. */
   readonly rpc: string;
@@ -150,6 +156,9 @@ export async function requireThirdParty(t: SkippableTest, what: Software): Promi
       registries: join(cache, 'registries', 'node_modules'),
       sbom: join(cache, 'sbom', 'node_modules'),
       actionlint: join(cache, 'actionlint', 'bin', 'actionlint'),
+      publishingTools: join(cache, 'publishing-tools', 'bin'),
+      publishingModules: join(cache, 'publishing', 'node_modules'),
+      rekor: join(cache, 'rekor', 'posix'),
       grpcurl: join(cache, 'grpcurl', 'bin', 'grpcurl'),
       rpc: join(cache, 'rpc'),
       postgres15: join(cache, 'postgres-15', 'bin'),

@@ -22,6 +22,7 @@ export const SOFTWARE = [
   'postgres-15',
   'postgres-newest',
   'prometheus',
+  'publishing',
   'pyarrow',
   'python',
   'registries',

@@ -51,6 +51,7 @@ const HEAVY: readonly Software[] = [
   'debian',
   'kubernetes',
   'podman',
+  'publishing',
   'rpc',
   'site-generator',
   'systemd',

@@ -165,8 +165,8 @@ async function startLocal(t: TestContext, tools: string, nodeCount: number): Pro
   t.after(down);
   process.once('exit', down);
   const cluster = async (...args: readonly string[]) => outputOf(await runner([LOCAL_CLUSTER], env)(args), args);
-  const archive = await builtImage();
+  const archive = process.env['SKARAB_TEST_IMAGE'] === undefined ? await builtImage() : undefined;
   await cluster('up', String(nodeCount));
-  await cluster('load', archive);
+  if (archive !== undefined) await cluster('load', archive);
   return { run: runner([LOCAL_CLUSTER, 'run'], env), local: cluster };
 }
