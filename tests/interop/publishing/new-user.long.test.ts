@@ -6,7 +6,6 @@ import { once } from 'node:events';
 import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
-import { pipeline } from 'node:stream';
 import { type TestContext, test } from 'node:test';
 import { fillPlaceholders } from '../../../tools/release/publish/destinations.ts';
 import type { ReleaseManifest } from '../../../tools/release/publish/release.ts';
@@ -44,7 +43,11 @@ async function prepareRelease({ directory, variables, run }: Rehearsal): Promise
 async function bridgeTo(t: TestContext, address: string): Promise<string> {
   const { port } = new URL(address.includes('://') ? address : `http://${address}`);
   const path = join(await scratchDirectory(t), 'bridge.sock');
-  const server = createServer((socket) => pipeline(socket, connect(Number(port), '127.0.0.1'), socket, () => {}));
+  const server = createServer((socket) => {
+    const target = connect(Number(port), '127.0.0.1').on('error', () => socket.destroy());
+    socket.on('error', () => target.destroy());
+    socket.pipe(target).pipe(socket);
+  });
   await once(server.listen(path).unref(), 'listening');
   t.after(() => void server.close());
   return `socat TCP-LISTEN:${port},bind=127.0.0.1,fork,reuseaddr UNIX-CONNECT:${path} </dev/null >/dev/null 2>&1 &
@@ -127,6 +130,8 @@ test('a new user of a published release', async (t) => {
       [/\b9092\b/g, `${port}`],
     ]);
     await machine.run(stepsOf('Executables')[0]!);
+    // The download must not count towards the time limit of a block that runs in the background.
+    await machine.shell('npx skarab --version', version);
     await follow(machine, 'npm packages');
     await machine.interrupt();
 
