@@ -58,7 +58,7 @@ function addCommand(machine: Machine, name: string, command: string): void {
   writeFileSync(join(machine.home, '.bin', name), `#!/bin/sh\nexec ${command} "$@"\n`, { mode: 0o755 });
 }
 
-test('a new user of a published release', async (t) => {
+test('a new user of a published release', { timeout: 3_600_000 }, async (t) => {
   for (const what of ['debian', 'site-generator', 'podman'] as const) if (!(await requireThirdParty(t, what))) return;
   const rehearsal = await startRehearsal(t);
   if (rehearsal === undefined) return;

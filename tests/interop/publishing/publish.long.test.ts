@@ -9,6 +9,8 @@ import { parse } from 'yaml';
 import { generateKeys, type Rehearsal, startRehearsal } from './rehearsal.ts';
 import { writeSmallRelease } from './small-release.ts';
 
+const options = { timeout: 3_600_000 };
+
 interface Packument {
   readonly 'dist-tags': Record<string, string>;
   readonly versions: Record<string, { readonly dist: { readonly integrity: string } }>;
@@ -50,27 +52,31 @@ async function publishedState({ github, npm, destinations }: Rehearsal) {
   };
 }
 
-test('a run that is killed after each write, and repeated, publishes the same as an undisturbed one', async (t) => {
-  const undisturbed = await startRehearsal(t);
-  if (undisturbed === undefined) return;
-  const steps = (await undisturbed.publishAll(await writeSmallRelease(undisturbed, '1.0.0'))).match(/^\[\d+/gm)!;
+test(
+  'a run that is killed after each write, and repeated, publishes the same as an undisturbed one',
+  options,
+  async (t) => {
+    const undisturbed = await startRehearsal(t);
+    if (undisturbed === undefined) return;
+    const steps = (await undisturbed.publishAll(await writeSmallRelease(undisturbed, '1.0.0'))).match(/^\[\d+/gm)!;
 
-  const rehearsal = (await startRehearsal(t))!;
-  const release = await writeSmallRelease(rehearsal, '1.0.0');
-  rehearsal.github.breaksUpload = true;
-  const seen = new Set<string>();
-  const killAfter = (write: string): boolean => !seen.has(write) && seen.add(write).has(write);
-  let last = await rehearsal.publish(release, { killAfter });
-  while (last.code === null && seen.size < 2 * steps.length) last = await rehearsal.publish(release, { killAfter });
+    const rehearsal = (await startRehearsal(t))!;
+    const release = await writeSmallRelease(rehearsal, '1.0.0');
+    rehearsal.github.breaksUpload = true;
+    const seen = new Set<string>();
+    const killAfter = (write: string): boolean => !seen.has(write) && seen.add(write).has(write);
+    let last = await rehearsal.publish(release, { killAfter });
+    while (last.code === null && seen.size < 2 * steps.length) last = await rehearsal.publish(release, { killAfter });
 
-  t.diagnostic(`${steps.length} steps; killed after:\n${[...seen].join('\n')}`);
-  assert.match(last.output, /v1.0.0 was already published completely/);
-  assert.deepEqual(last.writes, []);
-  assert.ok(seen.size >= steps.length);
-  assert.deepEqual(await publishedState(rehearsal), await publishedState(undisturbed));
-});
+    t.diagnostic(`${steps.length} steps; killed after:\n${[...seen].join('\n')}`);
+    assert.match(last.output, /v1.0.0 was already published completely/);
+    assert.deepEqual(last.writes, []);
+    assert.ok(seen.size >= steps.length);
+    assert.deepEqual(await publishedState(rehearsal), await publishedState(undisturbed));
+  },
+);
 
-test('releases of several versions', async (t) => {
+test('releases of several versions', options, async (t) => {
   const rehearsal = await startRehearsal(t);
   if (rehearsal === undefined) return;
   const release = await writeSmallRelease(rehearsal, '1.9.0');
