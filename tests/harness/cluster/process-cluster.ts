@@ -22,6 +22,8 @@ export interface NodePlan {
   readonly hasSecondNode?: boolean;
   /** Configuration of this node alone. */
   readonly properties?: Readonly<Record<string, string>>;
+  /** Additional environment variables. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 export interface ClusterPlan {
@@ -98,7 +100,7 @@ export class ProcessCluster {
     const first = placed.find(({ controllerPort }) => controllerPort !== undefined)!;
 
     try {
-      for (const { id, distribution, port, secondPort, controllerPort, roles, properties: ofNode } of placed) {
+      for (const { id, distribution, port, secondPort, controllerPort, roles, env, properties: ofNode } of placed) {
         const nodeDirectory = join(directory, `node-${id}`);
         await mkdir(nodeDirectory);
         const own = { ...common, ...nodeProperties(id, roles, port, controllerPort), ...ofNode };
@@ -111,7 +113,7 @@ export class ProcessCluster {
           controllerPort,
           directory: nodeDirectory,
           properties: own,
-          ...(hasThreads && { env: THREADS_ENV }),
+          env: { ...(hasThreads && THREADS_ENV), ...env },
         });
         await node.format(['-t', CLUSTER_ID, ...quorumOptions(quorum, id === first.id, roles), ...formatOptions]);
         nodes.push(node);
