@@ -57,7 +57,7 @@ export async function runProductionSoak({ durationMs, hasLeak, say }: Production
   const groups = new ChangingGroups(connectTo(cluster, 'app'));
   let visits = 0;
   await Promise.all([
-    groups.write(endMs, VALUE_SIZE),
+    groups.write(endMs, VALUE_SIZE).catch((error: unknown) => findings.push(`the producer has failed: ${error}`)),
     repeat(MEMBER_CHANGE_MS, endMs, () => groups.replaceMember()),
     repeat(durationMs / (SAMPLES + 1), endMs, sample),
     ...Object.entries(VISITS).map(([name, visit]) =>
