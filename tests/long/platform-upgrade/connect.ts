@@ -59,7 +59,8 @@ export async function startConnect(
       assert.deepEqual(ids.slice(0, SNAPSHOT), snapshot);
 
       for (const [name, config] of Object.entries(connectors)) {
-        assert.deepEqual(await rest.call('GET', `/connectors/${name}/config`), { ...config, name });
+        const hidden = name === 'archive' && { 'aws.secret.access.key': '[hidden]' };
+        assert.deepEqual(await rest.call('GET', `/connectors/${name}/config`), { ...config, ...hidden, name });
         await rest.reaches(name, 'RUNNING');
       }
     },
