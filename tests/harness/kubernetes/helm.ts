@@ -33,9 +33,9 @@ export class Helm {
   }
 
   /** Installs or upgrades the operator's CRDs, and waits until they are served. */
-  async applyCrds(): Promise<void> {
+  async applyCrds(...options: readonly string[]): Promise<void> {
     const chart = 'skarab-operator-crds';
-    await this.#kubernetes.run(['helm', 'upgrade', '--install', chart, this.#charts.get(chart)!]);
+    await this.#kubernetes.run(['helm', 'upgrade', '--install', chart, this.#charts.get(chart)!, ...options]);
     // `kubectl wait` fails at once for a CRD that has no conditions yet.
     await eventually(() => this.#kubernetes.kubectl('wait', '--for=condition=Established', 'crd', '--all'));
   }

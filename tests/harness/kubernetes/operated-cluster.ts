@@ -50,7 +50,7 @@ export class OperatedCluster {
   readonly #acknowledged: string[] = [];
   #loads = 0;
 
-  private constructor(kubernetes: Kubernetes, helm: Helm) {
+  constructor(kubernetes: Kubernetes, helm: Helm) {
     this.kubernetes = kubernetes;
     this.helm = helm;
   }
