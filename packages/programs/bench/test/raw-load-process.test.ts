@@ -72,7 +72,7 @@ test('a run with a fault has no results, and the next round uses the same server
   const pids = new Set<number>();
   const lags = [900, 1];
   const scenario: LoadScenario = {
-    ...(selectScenarios(['production'])[0] as LoadScenario),
+    ...(selectScenarios(['replication'])[0] as LoadScenario),
     server: ONE_NODE,
     run: async ({ server }) => {
       pids.add(server.pids[0]!);
