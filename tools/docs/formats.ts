@@ -1,8 +1,9 @@
 /** Writes the table of docs/compatibility.md from `FORMATS`, and checks that each format has its sample and tests. */
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { FORMATS } from '@skarab/base';
+import { FORMATS, type FormatId } from '@skarab/base';
 import { testFiles } from '../test/tiers.ts';
+import { FORMAT_ROWS } from './format-rows.ts';
 
 const SAMPLES = 'tests/formats';
 
@@ -25,9 +26,10 @@ export function renderFormats(root: string, old: string): string {
   const faults = findFormatFaults(samples, tests.map((path) => readFileSync(join(root, path), 'utf8')).join());
   if (faults.length > 0) throw new Error(`See "Changing a format" in CONTRIBUTING.md: ${faults.join('; ')}`);
 
-  const rows = Object.entries(FORMATS).map(([id, { title, version, place, ifNewer }]) => {
+  const rows = Object.entries(FORMATS).map(([id, { title, version }]) => {
+    const [place, ifNewer] = FORMAT_ROWS[id as FormatId];
     const sample = `[${version}](../${SAMPLES}/${id}/v${version}.json)`;
-    return `| ${title} | ${sample} | ${place} | ${ifNewer === 'cache' ? 'It is a cache.' : ifNewer} |`;
+    return `| ${title} | ${sample} | ${place} | ${ifNewer} |`;
   });
   const head = [
     '| Format | Version | Where it is; where its version goes | If it is newer |',
