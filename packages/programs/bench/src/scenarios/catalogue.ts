@@ -39,14 +39,14 @@ export const scenarios: readonly Scenario[] = [
  * pays for its start and warm-up.
  */
 export const DEFAULT_SECONDS: ReadonlyMap<string, number> = new Map([
-  ['production', 310],
-  ['replication', 275],
-  ['produce-1k', 140],
+  ['production', 400],
+  ['replication', 230],
+  ['produce-1k', 120],
   ['produce-100b-4c', 60],
   ['produce-100k-4c', 60],
   ['consume-1k', 75],
   ['raw-fetch-64k-16conn', 65],
-  ['open-loop-20k', 115],
+  ['open-loop-20k', 90],
   ['cold-start', 60],
 ]);
 
