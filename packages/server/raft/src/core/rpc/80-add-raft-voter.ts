@@ -7,7 +7,7 @@
  * Source: KafkaRaftClient (handleAddVoterRequest, handleAddVoterResponse), internals.AddVoterHandler; KIP-853,
  * KIP-1186.
  */
-import { ZERO_UUID } from '@skarab/base';
+import { KAFKA_VERSION, ZERO_UUID } from '@skarab/base';
 import {
   type AddRaftVoterRequest,
   ApiKey,
@@ -161,4 +161,4 @@ export function buildAddRaftVoterRequest({ local, options }: Quorum): RaftReques
   return { apiKey: ApiKey.ADD_RAFT_VOTER, message };
 }
 
-const CLIENT = { clientSoftwareName: 'skarab', clientSoftwareVersion: '0.1.0' };
+const CLIENT = { clientSoftwareName: 'skarab', clientSoftwareVersion: KAFKA_VERSION };
