@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { notesOf, withRelease, withVersion } from './changelog.ts';
 
+const REPOSITORY = 'https://git.example/owner/skarab';
+
 test('the first release takes over the unreleased lines, and the next one comes before it', () => {
   const first = withRelease('# Changelog\n\n## Unreleased\n\n### Broker\n\n- Old.\n', '0.2.0', ['One,\nin two lines.']);
   const second = withRelease(first, '0.2.1', ['Two.', 'Three.']);
@@ -9,11 +11,16 @@ test('the first release takes over the unreleased lines, and the next one comes 
     second,
     '# Changelog\n\n## 0.2.1\n\n- Two.\n- Three.\n\n## 0.2.0\n\n- One,\n  in two lines.\n\n### Broker\n\n- Old.\n',
   );
-  assert.equal(notesOf(second, '0.2.1'), '- Two.\n- Three.');
+  assert.equal(notesOf(second, '0.2.1', REPOSITORY), '- Two.\n- Three.');
+});
+
+test('the links of the notes lead to the files of their version', () => {
+  const notes = notesOf('## 0.2.1\n\n- [Two](docs/two.md#top).\n', '0.2.1', REPOSITORY);
+  assert.equal(notes, `- [Two](${REPOSITORY}/blob/v0.2.1/docs/two.md#top).`);
 });
 
 test('a version without a section has no notes', () => {
-  assert.throws(() => notesOf('# Changelog\n\n## 0.2.10\n', '0.2.1'), /no section 0.2.1;/);
+  assert.throws(() => notesOf('# Changelog\n\n## 0.2.10\n', '0.2.1', REPOSITORY), /no section 0.2.1;/);
 });
 
 test('replaces the version of Skarab, but not that of other software or a part of an address', () => {

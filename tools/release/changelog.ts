@@ -1,4 +1,5 @@
 /** Edits and reads CHANGELOG.md, which has one section for each version of `skarab`. Pure. */
+import { relinked } from '../pack/links.ts';
 
 const UNRELEASED = '## Unreleased\n';
 
@@ -11,15 +12,19 @@ export function withRelease(changelog: string, version: string, summaries: reado
 }
 
 /**
- * Returns the text of a version's section.
+ * Returns the text of a version's section. Its links lead to the files of that version in `repository`, a URL.
  *
  * @throws RangeError if there is none.
  */
-export function notesOf(changelog: string, version: string): string {
+export function notesOf(changelog: string, version: string, repository: string): string {
   const section = changelog.split(/^## /m).find((text) => text.startsWith(`${version}\n`));
   if (section === undefined)
     throw new RangeError(`CHANGELOG.md has no section ${version}; run: npm run release:version`);
-  return section.slice(version.length).trim();
+  return relinked(
+    'CHANGELOG.md',
+    section.slice(version.length).trim(),
+    (path) => `${repository}/blob/v${version}/${path}`,
+  );
 }
 
 /** Replaces a version in the lines that mention Skarab, unless it is a part of a longer number such as an address. */

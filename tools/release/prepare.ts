@@ -32,7 +32,8 @@ const { values } = parseArgs({
 const directory = resolve(values.directory);
 const destinations = readDestinations(process.env);
 const { version } = manifestOf(PROGRAM);
-const notes = values.notes ?? notesOf(readFileSync(join(root, 'CHANGELOG.md'), 'utf8'), version);
+const notes =
+  values.notes ?? notesOf(readFileSync(join(root, 'CHANGELOG.md'), 'utf8'), version, destinations.repository);
 const commit = execFileSync('git', ['rev-parse', 'HEAD'], { cwd: root, encoding: 'utf8' }).trim();
 const manifestFile = join(directory, 'release.json');
 const built: Pick<ReleaseManifest, 'version' | 'images' | 'charts'> = JSON.parse(readFileSync(manifestFile, 'utf8'));
