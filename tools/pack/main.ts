@@ -15,6 +15,7 @@ import { writeLibrary } from './library.ts';
 import { programManifest } from './manifest.ts';
 import { copyManual } from './manual.ts';
 import { BUNDLED_DEPENDENCIES, dependenciesOf, PROGRAM, PUBLISHED } from './published.ts';
+import { withoutUnpublished } from './unpublished.ts';
 import { directoryOf, LEGAL_FILES, manifestOf, root } from './workspaces.ts';
 
 const directory = resolve(process.argv[2] ?? join(root, 'dist', 'npm'));
@@ -33,7 +34,7 @@ const stage = join(directory, 'stage');
 const targets: string[] = [];
 for (const [name, { manual = `${directoryOf(name)}/README.md` }] of Object.entries(PUBLISHED)) {
   const target = join(stage, basename(name));
-  copyManual(root, manual, target);
+  copyManual(root, manual, target, repository ? withoutUnpublished : undefined);
   for (const file of LEGAL_FILES) cpSync(join(root, file), join(target, file));
   for (const bundled of BUNDLED_DEPENDENCIES)
     cpSync(join(root, 'node_modules', bundled, 'LICENSE.md'), join(target, `LICENSE-${bundled}.md`));

@@ -14,8 +14,9 @@ const SHIPPED = /^(?:docs\/(?!README\.md$|deploy\/releases\.md$)|examples\/)/;
 
 /**
  * `readme` is a path from `root`. It is copied without its part for contributors, which begins with the list of files.
+ * `edit` changes the Markdown of each page.
  */
-export function copyManual(root: string, readme: string, target: string): void {
+export function copyManual(root: string, readme: string, target: string, edit = (text: string) => text): void {
   const placeOf = (path: string): string => (path === readme ? 'README.md' : path);
   // The loop also visits the paths that are added while it runs.
   const paths = new Set([readme]);
@@ -34,7 +35,7 @@ export function copyManual(root: string, readme: string, target: string): void {
     } else if (path.endsWith('.md')) {
       const [forUsers] = readFileSync(from, 'utf8').split('\n## Files\n');
       mkdirSync(dirname(to), { recursive: true });
-      writeFileSync(to, relink(path, forUsers!));
+      writeFileSync(to, relink(path, edit(forUsers!)));
     } else cpSync(from, to);
   }
 }

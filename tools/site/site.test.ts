@@ -3,12 +3,19 @@ import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { withoutUnpublished } from '../pack/unpublished.ts';
 import { root } from '../pack/workspaces.ts';
 import { withCharts } from './charts.ts';
 import { readPages, sidebarOf } from './pages.ts';
 
 test('every link of the manuals leads to a file, and the index names pages that have titles', () => {
   assert.ok(sidebarOf(readPages(root)).length > 3);
+});
+
+test('no page of a published site says that there is no release', () => {
+  for (const [path, text] of readPages(root))
+    if (path !== 'CONTRIBUTING.md')
+      assert.doesNotMatch(withoutUnpublished(text), /\bno\s+release\b|Before\s+the\s+first\s+release/, path);
 });
 
 test('a link to a missing file is an error that names its page', () => {

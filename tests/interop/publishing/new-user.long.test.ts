@@ -98,6 +98,8 @@ test('a new user of a published release', { timeout: 3_600_000 }, async (t) => {
     const page = await run('curl', '-fsS', `${destinations.site}/docs/deploy/releases.html`);
     for (const address of Object.values(destinations)) assert.ok(page.includes(address), address);
     assert.doesNotMatch(page, /RELEASE-VERSION|placeholders/);
+    const readme = await run('tar', '-xOf', join(release, `skarab-testing-${version}.tgz`), 'package/README.md');
+    assert.doesNotMatch(readme, /Before the first release/);
     await run('curl', '-fsS', '-o', '/dev/null', new URL(/src="([^"]+\.js)"/.exec(page)![1]!, destinations.site).href);
   });
 

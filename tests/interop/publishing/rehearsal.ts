@@ -102,7 +102,7 @@ export async function startRehearsal(t: TestContext) {
 
   // Like the workflow's job, this checkout has no node_modules.
   const checkout = join(directory, 'checkout');
-  for (const path of ['package.json', 'tools/release'])
+  for (const path of ['package.json', 'tools/pack', 'tools/release'])
     cpSync(join(root, path), join(checkout, path), { recursive: true });
 
   /** Runs `npm run release:publish` as the workflow does for the release's tag. `code` is null if it was killed. */

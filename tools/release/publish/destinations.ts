@@ -1,4 +1,5 @@
 /** Where a release goes. `release:prepare` writes these addresses into the release, and publishing uses only those. */
+import { withoutUnpublished } from '../../pack/unpublished.ts';
 
 export interface Destinations {
   /** The repository on GitHub, such as `https://HOST/OWNER/NAME`. It gets the downloads and the site's branch. */
@@ -26,8 +27,7 @@ export function readDestinations(env: NodeJS.ProcessEnv): Destinations {
 
 /** Replaces the placeholders of a manual, such as those in docs/deploy/releases.md. */
 export function fillPlaceholders(text: string, version: string, { repository, image, site }: Destinations): string {
-  return text
-    .replaceAll(/<!-- unpublished -->[\s\S]*?<!-- end unpublished -->\n/g, '')
+  return withoutUnpublished(text)
     .replaceAll('RELEASE-VERSION', version)
     .replaceAll('REPOSITORY-URL', repository)
     .replaceAll('IMAGE-REPOSITORY', image)
