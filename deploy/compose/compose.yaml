@@ -11,7 +11,7 @@
 name: skarab
 
 x-skarab: &skarab
-  image: ${SKARAB_IMAGE:-localhost/skarab:0.1.0}
+  image: ${SKARAB_IMAGE:-localhost/skarab:0.2.0}
   read_only: true
   cap_drop: [ALL]
   security_opt: [no-new-privileges]

@@ -48,7 +48,7 @@ async function deployUnderSystemd(machine: Machine, tarball: string): Promise<vo
       .replace(/=\/(etc|var\/lib)\/skarab/g, `=$PWD/$1${id}`),
   );
   const untilReady = 'curl --fail --retry 300 --retry-delay 1 --retry-all-errors "http://$NODE_HOST:9404/readyz"\n';
-  const upgrade = `NEW_VERSION=0.1.0\n${setupBlocks('docs/upgrades.md').join('')}sudo systemctl restart skarab\n`;
+  const upgrade = `NEW_VERSION=0.2.0\n${setupBlocks('docs/upgrades.md').join('')}sudo systemctl restart skarab\n`;
   const script = [blocks(/^[12]\. /), ...rehearsed, node, untilReady, blocks(/systemd/), upgrade];
 
   await machine.run(`cat >guide.sh <<'SCRIPT'\n${script.join('')}${untilReady}SCRIPT
@@ -66,7 +66,7 @@ test('the installation steps of the guides work in a fresh clone', async (t) => 
   await t.test('the tarball is installed, runs under systemd, and is upgraded', async (t) => {
     const machine = (await requireThirdParty(t, 'systemd')) && (await bootMachine(t));
     if (machine !== undefined)
-      await deployUnderSystemd(machine, join(clone, 'dist/release/skarab-0.1.0-linux-x64.tgz'));
+      await deployUnderSystemd(machine, join(clone, 'dist/release/skarab-0.2.0-linux-x64.tgz'));
   });
 
   await t.test('the libraries are packed and installed', async () => {

@@ -1,13 +1,10 @@
 /** Edits and reads CHANGELOG.md, which has one section for each version of `skarab`. Pure. */
 import { relinked } from '../pack/links.ts';
 
-const UNRELEASED = '## Unreleased\n';
-
-/** Adds the section of a version, with one item for each summary. A section "Unreleased" becomes its second part. */
+/** Adds the section of a version, with one item for each summary. */
 export function withRelease(changelog: string, version: string, summaries: readonly string[]): string {
   const items = summaries.map((summary) => `- ${summary.trim().replaceAll(/\n(?=.)/g, '\n  ')}\n`).join('');
   const section = `## ${version}\n${items && `\n${items}`}`;
-  if (changelog.includes(UNRELEASED)) return changelog.replace(UNRELEASED, () => section);
   return changelog.replace(/^(?=## )/m, () => `${section}\n`);
 }
 

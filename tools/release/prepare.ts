@@ -1,7 +1,7 @@
 /**
- * `npm run release:prepare [-- --directory DIR] [--notes TEXT]`: adds to the files of `npm run release` all that names
- * the destinations: the charts with their image, the npm packages with their repository, and the site.
- * publish/README.md lists the variables. The notes are by default the version's section of the changelog.
+ * `npm run release:prepare [-- --directory DIR]`: adds to the files of `npm run release` all that names the
+ * destinations: the charts with their image, the npm packages with their repository, and the site.
+ * publish/README.md lists the variables. The notes are the version's section of the changelog.
  */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
@@ -27,13 +27,12 @@ function withDependencies(name: string): string[] {
 }
 
 const { values } = parseArgs({
-  options: { directory: { type: 'string', default: join(root, 'dist', 'release') }, notes: { type: 'string' } },
+  options: { directory: { type: 'string', default: join(root, 'dist', 'release') } },
 });
 const directory = resolve(values.directory);
 const destinations = readDestinations(process.env);
 const { version } = manifestOf(PROGRAM);
-const notes =
-  values.notes ?? notesOf(readFileSync(join(root, 'CHANGELOG.md'), 'utf8'), version, destinations.repository);
+const notes = notesOf(readFileSync(join(root, 'CHANGELOG.md'), 'utf8'), version, destinations.repository);
 const commit = execFileSync('git', ['rev-parse', 'HEAD'], { cwd: root, encoding: 'utf8' }).trim();
 const manifestFile = join(directory, 'release.json');
 const built: Pick<ReleaseManifest, 'version' | 'images' | 'charts'> = JSON.parse(readFileSync(manifestFile, 'utf8'));

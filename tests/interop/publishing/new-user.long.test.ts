@@ -35,7 +35,7 @@ async function prepareRelease({ directory, variables, run }: Rehearsal): Promise
   const built = await builtOnce('release', (output) => build('release', ['--directory', output, ...options]));
   const release = join(directory, 'release');
   await run('cp', '-R', built, release);
-  await build('release:prepare', ['--directory', release, '--notes', 'A rehearsal.'], variables);
+  await build('release:prepare', ['--directory', release], variables);
   return release;
 }
 

@@ -48,7 +48,7 @@ export const operatorCommand: Command = {
     ...Object.entries(OPERATOR_COMMANDS).map(([name, { operands, help }]) => `${name} ${operands}: ${help}`),
   ],
   examples: [
-    'skarab operator --image localhost/skarab:0.1.0',
+    `skarab operator --image localhost/skarab:${manifest.version}`,
     ...Object.values(OPERATOR_COMMANDS).map(({ example }) => example),
   ],
   options,
