@@ -16,6 +16,8 @@ const PASSWORD = 'secret';
 const MECHANISM = 'SCRAM-SHA-512';
 const CHECK_MS = '5000';
 const SEGMENT_BYTES = 256 * 1024;
+/** With this load, the default of 64 MiB would take half an hour to fill. */
+const CHUNK_CACHE_BYTES = 16 * 2 ** 20;
 
 export const samplesFile = (directory: string, id: number): string => join(directory, `samples-${id}`);
 
@@ -65,6 +67,7 @@ export function startProductionCluster(directory: string, expiryMs: number, hasL
       'transaction.state.log.min.isr': '2',
       'remote.log.storage.system.enable': 'true',
       'rsm.config.url': `file://${bucket}`,
+      'rsm.config.fetch.chunk.cache.memory.size': String(CHUNK_CACHE_BYTES),
       'rsm.config.fetch.indexes.cache.retention.ms': String(expiryMs),
       'rsm.config.fetch.manifest.cache.retention.ms': String(expiryMs),
       'rlmm.config.remote.log.metadata.topic.num.partitions': '3',

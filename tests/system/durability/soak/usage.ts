@@ -17,7 +17,7 @@ const MIB = 2 ** 20;
 setFlagsFromString('--expose-gc');
 const collectGarbage: () => void = runInNewContext('gc');
 
-/** Measures this process after a garbage collection. The heaps of other threads count only as resident memory. */
+/** Measures this thread after a garbage collection. Resident memory and open files are those of the process. */
 export function measureUsage(): Usage {
   collectGarbage();
   const { heapUsed, external, rss } = process.memoryUsage();
