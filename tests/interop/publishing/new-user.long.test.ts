@@ -89,7 +89,9 @@ test('a new user of a published release', { timeout: 3_600_000 }, async (t) => {
     const machine = createMachine(`user-${userCount++}`, substitutions);
     const { HOME: _, ...env } = rehearsal.env;
     const lines = Object.entries(env).flatMap(([name, value]) => (value ? `${name}='${value}'` : []));
-    await machine.shell(`${lines.join('\n')}\nPATH=~/.bin:$PATH; npm_config_cache=~/.npm`);
+    // The user confirms npx's prompt, and sees npm's errors even under `npm run --silent`.
+    const npm = 'npm_config_cache=~/.npm npm_config_yes=true npm_config_loglevel=notice';
+    await machine.shell(`${lines.join('\n')}\nPATH=~/.bin:$PATH; ${npm}`);
     await follow(machine, 'Get the public keys');
     return machine;
   };
