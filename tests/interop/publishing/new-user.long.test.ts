@@ -147,7 +147,7 @@ test('a new user of a published release', { timeout: 3_600_000 }, async (t) => {
     appendFileSync(tarball, Buffer.alloc(512));
     await assertFails(victim, 'npm packages', 1, 'EINTEGRITY');
     // A registry that also changes its checksum gets past npm, but not past the signed checksums.
-    writeFileSync(packument, readFileSync(packument, 'utf8').replace(original, integrity()));
+    writeFileSync(packument, readFileSync(packument, 'utf8').replaceAll(original, integrity()));
     const careful = await newUser();
     await careful.run(stepsOf('Executables')[0]!);
     await assertFails(careful, 'npm packages', 2, '.tgz: FAILED');
