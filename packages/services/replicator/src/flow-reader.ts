@@ -113,17 +113,23 @@ export class FlowReader implements AsyncDisposable {
     const problems: string[] = [];
 
     let sourceError = this.knownSourceError;
-    const readSource = () =>
-      Promise.all([readLogs(source, isTopic, signal), this.#readGroups(source, problems)]).catch((error: unknown) => {
+    const askSource = async <Result>(read: () => Promise<Result>): Promise<Result | undefined> => {
+      try {
+        return sourceError === undefined ? await read() : undefined;
+      } catch (error) {
         if (!(error instanceof KafkaError && error.retriable)) throw error;
         sourceError = error.message;
-      });
-    const ofSource = sourceError === undefined ? await readSource() : undefined;
+        return undefined;
+      }
+    };
 
+    // Offsets only grow, so each is read before the one that bounds it: groups, then positions, then the logs.
+    const sourceGroups = await askSource(() => this.#readGroups(source, problems));
     const state = await this.#state.read(target);
-    await this.#map.catchUp({ source: ofSource ? source : undefined, target });
+    await this.#map.catchUp({ source: sourceGroups && source, target });
     for (const follower of this.#followers) await follower.catchUp(target);
-    const partitions = await this.#readPartitions(ofSource?.[0], problems);
+    const sourceLogs = await askSource(() => readLogs(source, isTopic, signal));
+    const partitions = await this.#readPartitions(sourceLogs, problems);
 
     const hasWorker = (await target.listGroups({ signal })).some(
       ({ groupId, state }) => groupId === worker['group.id'] && isActiveState(state),
@@ -139,8 +145,8 @@ export class FlowReader implements AsyncDisposable {
       state,
       sourceError,
       partitions,
-      hiddenTopics: ofSource ? await this.#findHidden(partitions) : [],
-      sourceGroups: ofSource?.[1] ?? [],
+      hiddenTopics: sourceLogs ? await this.#findHidden(partitions) : [],
+      sourceGroups: sourceLogs ? sourceGroups! : [],
       targetGroups: await this.#readGroups(target, problems),
       checkpoints: this.#checkpoints,
       gaps: [...this.#gaps.values()].filter(
