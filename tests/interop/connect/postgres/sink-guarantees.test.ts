@@ -1,6 +1,7 @@
 /** The sink applies each record exactly once, and stores each value unchanged or not at all. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { type LogFields, silentLogger } from '@skarab/base';
 import {
   Decimal,
   type LogPosition,
@@ -110,6 +111,24 @@ test('the guarantees of the PostgreSQL sink', async (t) => {
       assert.partialDeepStrictEqual(await third.assign([partition]), [{ offset: 6 }]);
     },
   );
+
+  await t.test('warns if it returns from the offset of its group to the stored position', async () => {
+    const partition = { topic: 'shop.behind', partition: 0 };
+    await using first = await start('behind');
+    await first.put([eventsOf('behind', {})('c', 1, {})]);
+
+    for (const [groupOffset, expected] of [
+      [1, []],
+      [5, [{ ...partition, storedOffset: 1, groupOffset: 5 }]],
+    ] as const) {
+      const warnings: LogFields[] = [];
+      const logger = { ...silentLogger, warn: (fields: LogFields) => void warnings.push(fields) };
+      const committed = [{ ...partition, offset: groupOffset, leaderEpoch: 0 }];
+      await using run = await SinkRun.start(sink, propertiesOf(postgres, { name: 'behind' }), { committed, logger });
+      assert.partialDeepStrictEqual(await run.assign([partition]), [{ offset: 1 }]);
+      assert.deepEqual(warnings, expected);
+    }
+  });
 
   await t.test('forgets its position if the table was dropped, even if a new one has its name', async () => {
     await using first = await start('again');

@@ -105,8 +105,23 @@ export class PostgresSinkTask implements SinkTask {
       this.#positions.assign(partitions, stored);
       const translated = await this.#translated((await offsets?.superseded(partitions)) ?? []);
       const current = stored.filter((one) => !translated.has(keyOf(one)));
+      await this.#warnIfGroupIsAhead(current);
       return [...rewinds.filter((one) => this.#positions.get(one) === undefined), ...current];
     });
+  }
+
+  /** Only an operator can tell whether the database has lost those rows, or another sink has written them. */
+  async #warnIfGroupIsAhead(stored: readonly LogPosition[]): Promise<void> {
+    // The task needs nothing from its group, so it also starts if the offsets cannot be read.
+    const committed = stored.length === 0 ? [] : await this.#context.committedOffsets(stored).catch(() => []);
+    for (const { topic, partition, offset: groupOffset } of committed) {
+      const storedOffset = this.#positions.get({ topic, partition })!.offset;
+      if (groupOffset > storedOffset)
+        this.#context.logger.warn(
+          { topic, partition, storedOffset, groupOffset },
+          'The consumer group is ahead of the stored position, so the records between them are written again. That repairs a database that has lost them. If another sink has written them, stop the connector and set its offsets with the REST API.',
+        );
+    }
   }
 
   /**
