@@ -51,6 +51,16 @@ export function planGroups(snapshot: FlowSnapshot, opposite: readonly PartitionS
 
 const offsetsOf = (group: GroupSnapshot | undefined) => new Map(group?.offsets.map((one) => [nameOf(one), one.offset]));
 
+/**
+ * Translates an offset of a copy into one of its original, where the group has the offset `original`. The records that
+ * MirrorMaker has replicated have no runs. Among them, `original` is still valid unless the group was rewound since.
+ */
+function translateBack({ ids, map }: PartitionSnapshot, offset: number, original: number | null): number | undefined {
+  const byRuns = ids && map.runsOf(ids)?.translateBack(offset);
+  if (byRuns !== undefined || ids === undefined || original === null) return byRuns;
+  return (map.translate(ids, original) ?? Number.POSITIVE_INFINITY) <= offset ? original : undefined;
+}
+
 function planFromSource(
   { state, checkpoints }: FlowSnapshot,
   { groupId, isShareGroup, isActive, offsets: committed }: GroupSnapshot,
@@ -67,8 +77,9 @@ function planFromSource(
     const log = copied === undefined ? returned?.source : copied.target;
     if (place === undefined) return [];
 
+    const previous = present.get(nameOf(place)) ?? null;
     const byMap = copied?.ids && copied.map.translate(copied.ids, one.offset);
-    const byOpposite = returned?.ids && returned.map.runsOf(returned.ids)?.translateBack(one.offset);
+    const byOpposite = returned && translateBack(returned, one.offset, previous);
     isUntranslated ||= byMap === undefined && byOpposite === undefined && (log === undefined || log.start < log.end);
     isAhead ||= copied?.lag !== 0 && one.offset > (copied?.position ?? one.offset);
     if (log === undefined) return [];
@@ -77,7 +88,6 @@ function planFromSource(
       (byMap ?? -1) < log.start && (firstKept ?? 0) > Math.max(one.offset, copied?.source?.start ?? Infinity);
     let offset = Math.min(Math.max(byMap ?? 0, byOpposite ?? 0, log.start), log.end);
 
-    const previous = present.get(nameOf(place)) ?? null;
     // The group has read the original topic itself, up to its offset there.
     if (copied === undefined && byOpposite === undefined) offset = Math.max(offset, Math.min(previous ?? 0, log.end));
 
