@@ -74,6 +74,8 @@ export interface HttpServerOptions {
    * authentication allows all names, and any other server allows no further names.
    */
   readonly allowedHosts?: readonly string[];
+  /** The setting that the error for any other host names, if it is not `allowed.hosts`. */
+  readonly allowedHostsSetting?: string;
   /** The server's own host names, such as the name that it advertises. */
   readonly ownHosts?: readonly string[];
   /** The address at which browsers reach the server's own pages through a proxy. */
@@ -350,7 +352,7 @@ function browserGuardOf(options: HttpServerOptions, cors: Cors): BrowserGuard {
   const own = publicUrl === undefined ? undefined : new URL(publicUrl);
   const names = [...ownHosts, ...(own === undefined ? [] : [own.hostname]), ...(allowedHosts ?? [])];
   const hosts = isProtected && allowedHosts === undefined ? undefined : new AllowedHosts(host, names);
-  return new BrowserGuard({ hosts, cors, ownOrigin: own?.origin });
+  return new BrowserGuard({ hosts, hostsSetting: options.allowedHostsSetting, cors, ownOrigin: own?.origin });
 }
 
 function requireUpgrade(): never {

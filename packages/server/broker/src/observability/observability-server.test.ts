@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { request } from 'node:http';
+import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { silentLogger } from '@skarab/base';
 import { MetricsRegistry } from '@skarab/telemetry';
@@ -32,4 +35,8 @@ test('serves metrics, health and readiness, and names its paths elsewhere', asyn
   assert.equal(status, 200);
   assert.match(body, /^a_gauge 7$/m);
   assert.deepEqual(await get('/'), [404, 'not found: try /metrics, /healthz or /readyz\n']);
+
+  const headers = { host: 'alias.example.com' };
+  const [rejected] = await once(request({ host: '127.0.0.1', port: server.port, headers }).end(), 'response');
+  assert.match(await text(rejected), /alias.example.com is not allowed: add it to --metrics-allowed-hosts/);
 });

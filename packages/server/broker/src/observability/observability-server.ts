@@ -25,6 +25,7 @@ interface ObservabilityOptions {
 export function observabilityServer({ metrics, reasonNotReady, ...server }: ObservabilityOptions): HttpServer {
   return new HttpServer({
     ...server,
+    allowedHostsSetting: '--metrics-allowed-hosts or SKARAB_METRICS_ALLOWED_HOSTS',
     limits: { requestMs: 5_000 },
     routes: healthRoutes(metrics, reasonNotReady, systemClock),
     renderError: ({ status, message }) =>

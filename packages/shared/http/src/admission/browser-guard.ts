@@ -15,6 +15,8 @@ const MAX_QUOTED_LENGTH = 100;
 interface BrowserGuardOptions {
   /** The allowed values of the Host header, or undefined if the header is not checked. */
   readonly hosts: AllowedHosts | undefined;
+  /** Where a user can allow further hosts. */
+  readonly hostsSetting?: string | undefined;
   readonly cors: Cors;
   /** The origin of the server's own pages, if a proxy changes the Host header. */
   readonly ownOrigin: string | undefined;
@@ -36,15 +38,12 @@ export class BrowserGuard {
    * @throws HttpError 415 for a cross-origin POST that needs no preflight.
    */
   check({ method, headers }: Incoming, isPage = false): void {
-    const { hosts, cors } = this.#options;
+    const { hosts, hostsSetting = 'allowed.hosts, or enable authentication', cors } = this.#options;
     const hostHeader = hostHeaderOf(headers);
     // Browsers always send a Host header. Some health checks do not, so a request without one is allowed.
     if (hostHeader !== '' && hosts?.has(hostHeader) === false) {
       const name = hostHeader.slice(0, MAX_QUOTED_LENGTH).replace(/:\d*$/, '');
-      throw new HttpError(
-        403,
-        `the host name ${name} is not allowed: add it to allowed.hosts, or enable authentication`,
-      );
+      throw new HttpError(403, `the host name ${name} is not allowed: add it to ${hostsSetting}`);
     }
     if (!this.isCrossOrigin(headers, method)) return;
 
