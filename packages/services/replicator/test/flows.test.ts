@@ -9,6 +9,7 @@ import { type Dialer, tcpDialer } from '@skarab/connections';
 import { eventually } from '../../../../tests/harness/eventually.ts';
 import { Replicator, startReplication, verify } from '../src/index.ts';
 import {
+  commit,
   fileOf,
   numbers,
   produce,
@@ -325,4 +326,32 @@ test("without the address of a target, heartbeats go to the worker's cluster", a
   const config = { name: 'beats', 'connector.class': 'MirrorHeartbeatConnector', 'source.cluster.alias': 'source' };
   await replicator.herderOf({ source: 'A', target: 'B' })!.put('beats', config);
   await eventually(async () => assert.notDeepEqual(await valuesIn(b, 'heartbeats'), []));
+});
+
+test('a group that is rewound to before the offset map continues at the start of the copy', async (t) => {
+  const [a, b] = await Promise.all([startSide(t, { topics: ['t'] }), startSide(t)]);
+  const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers, {
+    'sync.group.offsets.enabled': 'true',
+  });
+  const replicate = async (from: number, to: number): Promise<Replicator> => {
+    await produce(a, 't', numbers(from, to));
+    const replicator = await Replicator.start({ properties });
+    await eventually(async () => assert.equal((await valuesIn(b, 'A.t')).at(-1), `${to - 1}`));
+    return replicator;
+  };
+  const expectAfterCommit = async (offset: number, expected: number): Promise<void> => {
+    await commit(a, 'g', 't', offset);
+    await eventually(async () => assert.deepEqual(await fetchGroupOffsets(b, 'g'), { 'A.t-0': expected }));
+  };
+
+  // As after a migration from MirrorMaker, nothing describes the first records.
+  await (await replicate(0, 100)).close();
+  for (const { admin } of [a, b])
+    for (const { name } of await admin.listTopics())
+      if (/^mm2-offset-(map|syncs)/.test(name)) await admin.deleteTopics(name);
+  await b.admin.deleteRecords({ topic: 'A.t', partition: 0, before: 5 });
+
+  await using _ = await replicate(100, 200);
+  await expectAfterCommit(150, 150);
+  await expectAfterCommit(10, 5);
 });

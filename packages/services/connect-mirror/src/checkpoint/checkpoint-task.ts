@@ -158,7 +158,9 @@ export class CheckpointTask implements SourceTask {
         if (sourceId === undefined || targetId === undefined || !this.#isTopic(topic)) continue;
 
         const map = this.#mapReader.map.of({ topic, partition });
-        const downstreamOffset = map.translate({ sourceId, targetId }, upstreamOffset);
+        const downstreamOffset =
+          map.translate({ sourceId, targetId }, upstreamOffset) ??
+          (await this.#startIfRewound(group, remote, upstreamOffset));
         if (downstreamOffset === undefined) continue;
         const origin = { sourceId, targetId, startedMs: map.startedMs, isShareGroup };
         const next = this.#checkpoints.advance(
@@ -172,6 +174,16 @@ export class CheckpointTask implements SourceTask {
 
     this.#roundMs = clock.monotonicMs();
     return changed;
+  }
+
+  /**
+   * Returns the start of the remote partition for a group that was rewound to an offset without a translation. Its last
+   * checkpoint would skip the records that it is about to read again.
+   */
+  async #startIfRewound(group: string, remote: TopicPartition, upstreamOffset: number): Promise<number | undefined> {
+    if (upstreamOffset >= (this.#checkpoints.get(group, remote)?.upstreamOffset ?? 0)) return undefined;
+    const options = { signal: this.#context.signal, timeoutMs: LOOKUP_TIMEOUT_MS };
+    return (await fetchOffsets(this.#admins.target, 'earliest', [remote], options)).get(nameOf(remote));
   }
 
   async #commit(): Promise<void> {
