@@ -61,7 +61,7 @@ test('broker formats its log directory only if --cluster-id is given', async (t)
   assert.deepEqual(refused, {
     code: 1,
     stdout: '',
-    stderr: `skarab broker: log directory ${logDir} is not formatted. If this node has run before, do not format it: mount its disk. For a new node, pass --cluster-id, or run: skarab format --log-dir ${logDir}\n`,
+    stderr: `skarab broker: log directory ${logDir} is not formatted. If this node has run before, do not format it: mount its disk. For a new node, pass --cluster-id, or first run skarab format with the same --config or --log-dir.\n`,
   });
 
   const args = ['--cluster-id', '5L6g3nShT-eMCtK--X86sw', '--broker-id', '3', '--listen-addr', '127.0.0.1:19092'];

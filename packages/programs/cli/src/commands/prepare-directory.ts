@@ -77,6 +77,6 @@ export async function formatAlone(
 export function notFormatted(config: BrokerConfig): StateError {
   return new StateError(
     `log directory ${config.metadataLogDir} is not formatted. If this node has run before, do not format it: mount ` +
-      `its disk. For a new node, pass --cluster-id, or run: skarab format --log-dir ${config.metadataLogDir}`,
+      'its disk. For a new node, pass --cluster-id, or first run skarab format with the same --config or --log-dir.',
   );
 }
