@@ -8,7 +8,7 @@ export const isFullRun = process.env['SKARAB_TEST_FULL'] === '1';
 export const isTimedRun = process.env['SKARAB_TEST_TIMED'] === '1';
 
 /**
- * The `timeout` of a test whose work is bounded, but long. With Infinity, it would inherit the runner's ten minutes.
+ * The `timeout` of a test whose work is bounded, but long. With Infinity, it would inherit the runner's limit.
  */
 export const LONG_TIMEOUT_MS = 24 * 3_600_000;
 

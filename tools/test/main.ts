@@ -34,6 +34,7 @@ const USAGE = `Usage: npm test -- [OPTION…] [PATH…]
 
 /** Only ends a test that hangs. It is far above what a test takes on an overloaded machine. */
 const TEST_TIMEOUT_MS = 600_000;
+const LONG_TEST_TIMEOUT_MS = 7_200_000;
 
 const root = resolve(import.meta.dirname, '../..');
 const requirementsOf = requirementsFinder(root);
@@ -124,9 +125,10 @@ function setEnvironment(): void {
   if (options.seed !== undefined) env['SEED'] = options.seed;
 }
 
-function nodeOptions(): string[] {
+function nodeOptions(files: readonly string[]): string[] {
   const name = options.name === undefined ? [] : [`--test-name-pattern=${options.name}`];
-  return [`--test-timeout=${TEST_TIMEOUT_MS}`, ...name];
+  const timeoutMs = files.some((file) => tierOf(file) === 'long') ? LONG_TEST_TIMEOUT_MS : TEST_TIMEOUT_MS;
+  return [`--test-timeout=${timeoutMs}`, ...name];
 }
 
 /** Watching and coverage need Node's own runner. */
@@ -137,7 +139,7 @@ function runWithNode(files: readonly string[]): void {
     '--test-coverage-exclude=**/*.test.ts',
     '--test-coverage-exclude=**/generated/**',
   ];
-  const args = ['--test', ...nodeOptions(), ...(options.watch ? ['--watch'] : coverage), ...files];
+  const args = ['--test', ...nodeOptions(files), ...(options.watch ? ['--watch'] : coverage), ...files];
   process.exitCode = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' }).status ?? 1;
 }
 
@@ -164,13 +166,14 @@ async function run(files: readonly string[]): Promise<JobResult[]> {
 
   const stop = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stop.abort(signal));
-  const jobOptions = { root, logs: join(root, '.cache/test-logs'), execArgv: nodeOptions(), isVerbose };
+  const jobOptions = { root, logs: join(root, '.cache/test-logs'), isVerbose };
   const runAll = async (queue: IterableIterator<Job>, concurrency: number): Promise<void> => {
     const work = async (): Promise<void> => {
       for (const job of queue) {
         if (stop.signal.aborted) return;
         report.started(job);
-        report.finished(await runJob(job, { ...jobOptions, signal: AbortSignal.any([stop.signal]) }));
+        const execArgv = nodeOptions(job.files);
+        report.finished(await runJob(job, { ...jobOptions, execArgv, signal: AbortSignal.any([stop.signal]) }));
       }
     };
     await Promise.all(Array.from({ length: concurrency }, work));
