@@ -2,7 +2,7 @@
  * The archives of a release. Small files stand in for the executables, whose own tests show that they are reproducible.
  */
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { sha256Of } from '../../../tools/release/checksums.ts';
@@ -75,6 +75,9 @@ test('the archives of a release', async (t) => {
       for (const architecture of ['amd64', 'arm64'])
         await assertAttested(index, architecture, join(directory, `root-${at}-${architecture}`));
     }
-    assert.deepEqual(readdirSync(join(directory, 'root-1-amd64/usr/bin')), [], 'the minimal image has no programs');
+
+    // The minimal image has no programs but Skarab's tools.
+    const bin = join(directory, 'root-1-amd64/usr/bin');
+    for (const name of readdirSync(bin)) assert.equal(readlinkSync(join(bin, name)), `/opt/kafka/bin/${name}.sh`);
   });
 });
