@@ -1,6 +1,6 @@
 /**
  * Loaded into all threads of the production soak's nodes. It appends the usage of its process to the file SOAK_SAMPLES
- * at each SIGUSR2. With SOAK_LEAK, each thread first leaks objects, a buffer and a file.
+ * at each SIGUSR2. With SOAK_LEAK, each thread first leaks objects, a buffer and files.
  */
 import { appendFileSync, openSync } from 'node:fs';
 import { BroadcastChannel, isMainThread, threadId } from 'node:worker_threads';
@@ -11,8 +11,8 @@ const channel = new BroadcastChannel('soak').unref();
 
 function measureThread(): Usage {
   if (process.env['SOAK_LEAK'] === 'true') {
-    leaked.push(new Array(20_000).fill(0.5), Buffer.alloc(2 ** 19, 1));
-    openSync(import.meta.filename, 'r');
+    leaked.push(new Array(200_000).fill(0.5), Buffer.alloc(2 ** 22, 1));
+    for (let i = 0; i < 10; i++) openSync(import.meta.filename, 'r');
   }
   return measureUsage();
 }

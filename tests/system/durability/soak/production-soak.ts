@@ -16,7 +16,10 @@ interface ProductionSoakOptions {
   readonly say: (line: string) => void;
 }
 
-const SAMPLES = 120;
+const MAX_SAMPLES = 120;
+/** A sample collects the garbage of every thread. Frequent ones would starve the nodes. */
+const MIN_SAMPLE_MS = 10_000;
+const READ_TIMEOUT_MS = 120_000;
 const VALUE_SIZE = 500;
 const MEMBER_CHANGE_MS = 7000;
 const VISIT_MS = 10_000;
@@ -32,6 +35,7 @@ export async function runProductionSoak({ durationMs, hasLeak, say }: Production
   await using admin = connectTo(cluster, 'admin').admin();
   await createResources(admin, expiryMs);
 
+  const sampleCount = Math.min(MAX_SAMPLES, Math.floor(durationMs / MIN_SAMPLE_MS));
   const findings: string[] = [];
   const ofClients: Usage[] = [];
   const readSamples = async (id: number): Promise<Usage[]> => {
@@ -43,7 +47,7 @@ export async function runProductionSoak({ durationMs, hasLeak, say }: Production
   };
   const sample = async (): Promise<void> => {
     ofClients.push(measureUsage());
-    say(`sample ${ofClients.length} of ${SAMPLES}, clients: ${formatUsage(ofClients.at(-1)!)}`);
+    say(`sample ${ofClients.length} of ${sampleCount}, clients: ${formatUsage(ofClients.at(-1)!)}`);
     for (const { id, pid, logFile } of cluster.nodes) {
       if (pid === undefined)
         throw new Error(`node ${id} has exited:\n${(await readFile(logFile, 'utf8')).slice(-4000)}`);
@@ -59,7 +63,7 @@ export async function runProductionSoak({ durationMs, hasLeak, say }: Production
   await Promise.all([
     groups.write(endMs, VALUE_SIZE).catch((error: unknown) => findings.push(`the producer has failed: ${error}`)),
     repeat(MEMBER_CHANGE_MS, endMs, () => groups.replaceMember()),
-    repeat(durationMs / (SAMPLES + 1), endMs, sample),
+    repeat(durationMs / (sampleCount + 1), endMs, sample),
     ...Object.entries(VISITS).map(([name, visit]) =>
       repeat(VISIT_MS, endMs, async () => {
         if (Date.now() > endMs) return;
@@ -84,12 +88,13 @@ async function findIdleFeatures(kafka: Kafka, admin: Admin): Promise<string[]> {
     (await admin.listOffsets({ topic, partition: 0, at })).offset;
   const [start, localStart] = [await offsetAt(TOPIC, 'earliest'), await offsetAt(TOPIC, 'earliest-local')];
 
-  await using consumer = kafka.consumer({ groupId: 'audit', topics: COMPACTED, autoOffsetReset: 'earliest' });
+  const signal = AbortSignal.timeout(READ_TIMEOUT_MS);
+  await using consumer = kafka.consumer({ groupId: 'audit', topics: COMPACTED, autoOffsetReset: 'earliest', signal });
   const first = await consumer[Symbol.asyncIterator]().next();
 
   return [
     ...(start > 0 ? [] : ['retention has deleted no remote segment']),
     ...(localStart > start ? [] : ['no record is only in the object store']),
-    ...(first.value.offset > 0 ? [] : ['compaction has removed no record']),
+    ...(first.value?.offset > 0 ? [] : ['compaction has removed no record']),
   ];
 }
