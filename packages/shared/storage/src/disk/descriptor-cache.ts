@@ -6,6 +6,8 @@
  */
 import { isWithin } from '../paths.ts';
 
+const MAX_ATTEMPTS = 16;
+
 export interface DescriptorOwner {
   /** True if the descriptor must stay open. */
   readonly isRetained: boolean;
@@ -20,6 +22,7 @@ export class DescriptorCache {
   /** The owners of the open descriptors, least recently used first. */
   readonly #owners = new Set<DescriptorOwner>();
   #latest: DescriptorOwner | undefined;
+  #shrinkCount = 0;
 
   constructor(maxOpen: number) {
     this.#maxOpen = maxOpen;
@@ -65,16 +68,20 @@ export class DescriptorCache {
   }
 
   /**
-   * Same as `withRoom` for an asynchronous `open`.
+   * Same as `withRoom` for an asynchronous `open`. Several such calls can fail together, and others can take the room
+   * before a retry. So a call closes descriptors only if no other has done so meanwhile, and retries more than once.
    *
    * @throws the errors of `open`.
    */
   async withRoomFor<Result>(open: () => Promise<Result>): Promise<Result> {
-    try {
-      return await open();
-    } catch (error) {
-      if (!isOutOfDescriptors(error) || !this.#shrink()) throw error;
-      return open();
+    for (let attempt = 1; ; attempt++) {
+      const shrinkCount = this.#shrinkCount;
+      try {
+        return await open();
+      } catch (error) {
+        if (!isOutOfDescriptors(error) || attempt === MAX_ATTEMPTS) throw error;
+        if (this.#shrinkCount === shrinkCount && !this.#shrink()) throw error;
+      }
     }
   }
 
@@ -88,7 +95,9 @@ export class DescriptorCache {
       owner.closeDescriptor();
       left--;
     }
-    return this.#owners.size < before;
+    if (this.#owners.size === before) return false;
+    this.#shrinkCount++;
+    return true;
   }
 
   /** Closes all descriptors that are not retained. */

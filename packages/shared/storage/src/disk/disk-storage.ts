@@ -57,7 +57,7 @@ export class DiskStorage implements Storage {
     return this.#stalls.blockingWriteBytes(realTimers.monotonicNow());
   }
 
-  /** Calls `open`. If the process has no descriptors left, closes some and retries once. */
+  /** Calls `open`. If the process has no descriptors left, closes some and retries. */
   withRoomFor<Result>(open: () => Promise<Result>): Promise<Result> {
     return this.#descriptors.withRoomFor(open);
   }
