@@ -41,7 +41,7 @@ const worlds = {
 
 for (const [name, newWorld] of Object.entries(worlds)) {
   test(`loads the same ${name} from every compacted log`, () => {
-    for (const seed of seeds(12)) {
+    for (const seed of seeds(12, [628244687])) {
       const world = newWorld(seed);
       const random = seededRandom(seed);
       for (let step = 1; step <= 200; step++) {

@@ -7,8 +7,11 @@ export interface TargetMetadata {
   readonly timestampMs: number;
 }
 
-/** The target metadata of a group that is being deleted. */
-const NO_TARGET: TargetMetadata = { epoch: -1, timestampMs: 0 };
+/**
+ * The target metadata of a new group. A tombstone restores it, because compaction can remove the record that deleted
+ * the group, and a new group with the same ID then inherits this state.
+ */
+export const NO_TARGET: TargetMetadata = { epoch: 1, timestampMs: 0 };
 
 /**
  * Whether the next target assignment may be computed. An interval of 0 always allows it, even after the clock was set

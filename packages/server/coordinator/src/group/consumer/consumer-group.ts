@@ -16,7 +16,7 @@ import type { CommitOrigin, Group, RetentionBase } from '../group.ts';
 import { ModernGroup } from '../modern-group.ts';
 import { consumerGroupTombstones } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
-import type { TargetMetadata } from '../target-metadata.ts';
+import { NO_TARGET, type TargetMetadata } from '../target-metadata.ts';
 import { TimelineTableOrder } from '../timeline-table-order.ts';
 import { type Assignment, NO_PARTITIONS } from './assignment.ts';
 import { type ConsumerMember, isReconciledTo, subscribedRegexOf } from './consumer-member.ts';
@@ -76,7 +76,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
     this.hasSubscriptionMetadataRecord = new TimelineValue(timeline, false);
     this.#groupEpoch = new TimelineValue(timeline, 1);
     this.#metadataHash = new TimelineValue(timeline, 0n);
-    this.#targetMetadata = new TimelineValue(timeline, { epoch: 1, timestampMs: 0 });
+    this.#targetMetadata = new TimelineValue(timeline, NO_TARGET);
     this.#subscriptionType = new TimelineValue<SubscriptionType>(timeline, 'homogeneous');
     this.#classicProtocolCounts = new TimelineMap(timeline);
     this.#classicMemberCount = new TimelineValue(timeline, 0);

@@ -14,7 +14,7 @@ import type { Group } from '../group.ts';
 import { ModernGroup } from '../modern-group.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { shareGroupTombstones } from '../records/share-group-records.ts';
-import type { TargetMetadata } from '../target-metadata.ts';
+import { NO_TARGET, type TargetMetadata } from '../target-metadata.ts';
 import type { ShareMember } from './share-member.ts';
 import { NO_STATES, type ShareStatePartitions } from './state-partitions.ts';
 
@@ -34,7 +34,7 @@ export class ShareGroup extends ModernGroup<ShareMember> implements Group {
     this.targets = new TimelineMap(timeline);
     this.subscriptions = TopicSubscriptions.onTimeline(timeline);
     this.epoch = new TimelineValue(timeline, { groupEpoch: 1, metadataHash: 0n });
-    this.target = new TimelineValue<TargetMetadata>(timeline, { epoch: 1, timestampMs: 0 });
+    this.target = new TimelineValue<TargetMetadata>(timeline, NO_TARGET);
     this.states = new TimelineValue<ShareStatePartitions | null>(timeline, null);
   }
 

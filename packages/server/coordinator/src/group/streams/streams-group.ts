@@ -21,7 +21,7 @@ import type { CommitOrigin, Group, RetentionBase } from '../group.ts';
 import { ModernGroup } from '../modern-group.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { type StreamsEpoch, streamsGroupTombstones } from '../records/streams-group-records.ts';
-import type { TargetMetadata } from '../target-metadata.ts';
+import { NO_TARGET, type TargetMetadata } from '../target-metadata.ts';
 import { TimelineTableOrder } from '../timeline-table-order.ts';
 import { DescriptionSlot } from './description-slot.ts';
 import { isStreamsReconciledTo, type StreamsMember } from './streams-member.ts';
@@ -69,7 +69,7 @@ export class StreamsGroup extends ModernGroup<StreamsMember> implements Group {
       storedDescriptionTopologyEpoch: -1,
       failedDescriptionTopologyEpoch: -1,
     });
-    this.target = new TimelineValue<TargetMetadata>(timeline, { epoch: 1, timestampMs: 0 });
+    this.target = new TimelineValue<TargetMetadata>(timeline, NO_TARGET);
   }
 
   override watchedTopics(): Iterable<string> {
