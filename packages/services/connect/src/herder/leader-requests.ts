@@ -4,7 +4,7 @@
  */
 import { Buffer } from 'node:buffer';
 import type { Properties } from '@skarab/connector';
-import { ConnectError, WrongWorkerError } from '../core/connect-error.ts';
+import { ConnectError, messageOf, WrongWorkerError } from '../core/connect-error.ts';
 import type { Leader } from './leader.ts';
 import type { WorkerDependencies } from './worker-dependencies.ts';
 import { checkSignature, type LeaderPort, sign, type WorkerRequest } from './worker-request.ts';
@@ -36,7 +36,9 @@ export class LeaderRequests {
       membership.heartbeatNow();
       // Retry later: the request was unsigned only because the first session key has not been read yet.
       if (signature === undefined && membership.isSessioned) throw new WrongWorkerError(membership.leaderUrl);
-      throw error;
+      const status = error instanceof ConnectError ? error.status : 500;
+      // Only an invalid request fails for good. Any other error may be that of a leader that is shutting down.
+      throw new ConnectError(status, messageOf(error), { retriable: status !== 400 && status !== 413, cause: error });
     }
     await stores.configLog.readToEnd();
   }

@@ -18,7 +18,7 @@ export interface WorkerRequest {
 
 /**
  * Delivers a request to `herder.onWorkerRequest` on the worker with this URL, and resolves or rejects as that call
- * does. A `retriable` error is retried.
+ * does. Every error is retried, except a `ConnectError` with the status 400 or 413.
  */
 export type LeaderPort = (leaderUrl: string, request: WorkerRequest) => Promise<void>;
 

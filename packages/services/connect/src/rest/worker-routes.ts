@@ -25,7 +25,7 @@ export function httpLeaderPort(security: HttpSecurity = {}, prefix = ''): Leader
     const response = await sendToNode(leaderUrl, { method: METHODS[kind], path, headers, body }, security);
     if (response.ok) return;
     const message = `The leader ${leaderUrl} has responded with ${response.status}: ${response.text().slice(0, MAX_QUOTED_LENGTH)}`;
-    throw new ConnectError(response.status, message, { retriable: response.status !== 400 && response.status !== 413 });
+    throw new ConnectError(response.status, message);
   };
 }
 
