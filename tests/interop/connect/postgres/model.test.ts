@@ -61,10 +61,10 @@ class TableModel {
       if (isNullableInt) this.#added.push(c);
       return `alter table ${t} add ${c} ${rest}`;
     };
+    // If records lose one column and gain another at once, the sink suspects a rename. So a row comes before and after.
+    const insert = `insert into ${t} (id) select min(id) - 1 from ${t}`;
     const drop = (name = this.#added.pop()): string =>
-      name === undefined
-        ? 'select'
-        : `alter table ${t} drop ${name}; insert into ${t} (id) select min(id) - 1 from ${t}`;
+      name === undefined ? 'select' : `${insert}; commit; alter table ${t} drop ${name}; ${insert}`;
 
     return pick(this.#random, [
       () => add('int', true),
