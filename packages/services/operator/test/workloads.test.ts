@@ -52,7 +52,7 @@ async function runWorker(t: TestContext, view: Tenants, name: string): Promise<s
   const file = propertiesOf(view, name);
   // Only the image has this directory.
   assert.match(file.get('connector.allowed.paths')!, /^\/mnt(,.*\/cluster-[^,]*)*$/);
-  if (file.get('file.connectors.directory') === '/mnt') file.set('file.connectors.directory', tmpdir());
+  if (file.get('file.connectors.directory')?.endsWith(',/mnt')) file.set('file.connectors.directory', tmpdir());
   const launch = { file, host: '127.0.0.1', port: 0, clock: systemClock, logger: silentLogger };
   const worker = await startService({ ...connectService, load: () => import('@skarab/connect') }, launch);
   t.after(() => worker.close());
@@ -280,6 +280,8 @@ test("connectors read only the mounts and variables of the template that the wor
 
   assert.deepEqual(accessOf(fileOf({})), [undefined, undefined]);
   assert.deepEqual(accessOf(fileOf({ template: { connectContainer } })), ['/mnt/key', 'DB_PASSWORD']);
+  const build = { plugins: [{ name: 'file', artifacts: [{ artifact: 'connect-file' }] }] };
+  assert.equal(fileOf({ build })['file.connectors.directory'], '/opt/kafka/LICENSE');
   assert.equal(fileOf({})['ssl.keystore.password'], variable('strimziworkerenv'));
   assert.equal(
     accessOf(fileOf({ template: { connectContainer }, config: { 'connector.allowed.paths': '/mnt/a' } }))[0],

@@ -17,6 +17,8 @@ const TUNABLE = /^ssl\.(endpoint\.identification\.algorithm|cipher\.suites|proto
 const PROVIDERS = { strimzienv: 'EnvVar', strimzifile: 'File', strimzidir: 'Directory' };
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter';
 const FILE_CONNECTORS = /^connect-file\b/;
+/** The file that Strimzi's example connector reads. The file connectors may use it even if no volume is mounted. */
+const EXAMPLE_FILE = '/opt/kafka/LICENSE';
 const BUILT_IN =
   /^(confluentinc-)?(debezium-connector-(postgres|jdbc)|kafka-connect-(jdbc|s3|(avro|protobuf|json-schema)-converter)|postgresql|connect-(file|mirror|transforms|json))($|-\d|\.)/;
 
@@ -111,7 +113,9 @@ export function connectWorkload(resource: ConnectResource, secrets: Secrets): Wo
   const files = {
     [MAIN_FILE]: {
       ...allowedHostsConfig(resource, CONNECT_WORKERS),
-      ...(usesFiles && { 'file.connectors.directory': worker['connector.allowed.paths'] ?? '' }),
+      ...(usesFiles && {
+        'file.connectors.directory': [EXAMPLE_FILE, worker['connector.allowed.paths'] || []].flat().join(),
+      }),
       ...worker,
     },
   };
