@@ -72,7 +72,7 @@ function expectedOf(file: string, kind: string): RegExp {
     (kind === 'KafkaRebalance' && file.endsWith('auto-rebalancing'))
   )
     return /^/;
-  if (file.startsWith(KEYCLOAK)) return /^NotReady .*KeycloakAuthorizer/;
+  if (file.startsWith(KEYCLOAK)) return /^NotReady .*needs oauth.check.audience/;
   if (file === 'user/kafka-user') return /^NotReady.*checks no ACLs/;
   if (kind === 'KafkaRebalance') return /^ProposalReady/;
   return /^Ready/;
