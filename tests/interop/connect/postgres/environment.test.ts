@@ -46,6 +46,22 @@ async function checkEnvironment(t: TestContext, postgres: Postgres): Promise<voi
     await until(() => source.run.stalls.size === 0);
   });
 
+  await t.test('a snapshot fails if its query joins a table that row-level security hides', async () => {
+    await using source = await TestSource.create(
+      postgres,
+      'joined',
+      `${TABLES}; insert into u values (1), (2); alter table t enable row level security;
+      create role joiner login replication; grant select on t, u to joiner; create publication joined for table u`,
+      {
+        'database.user': 'joiner',
+        'table.include.list': 'public.u',
+        'snapshot.select.statement.overrides': 'public.u',
+        'snapshot.select.statement.overrides.public.u': 'select * from u where id = 2 or id in (select id from t)',
+      },
+    );
+    await assert.rejects(async () => (await source.start()).take(1), /row-level security/i);
+  });
+
   await t.test('a second source and a new table leave the rest of the publication as it is', async () => {
     await using first = await create(`${TABLES}; create publication db2 for table t (id) where (id < 100)`, FILTERED);
     await (await first.start({ 'table.include.list': 'public.t' })).take(1);
