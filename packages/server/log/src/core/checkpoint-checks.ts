@@ -95,6 +95,21 @@ export function areEpochsConfirmed({ segments, epochs }: LogState, logStartOffse
   }, true);
 }
 
+/**
+ * True if the leader epochs contradict the last batch that recovery would skip. The epochs are written before the
+ * recovery point passes them, so both checkpoints must then be from before a truncation.
+ */
+export function isRecoveryPointStale({ segments, epochs }: LogState, recoveryPoint: number): boolean {
+  const [first] = segments.range(recoveryPoint, Number.POSITIVE_INFINITY);
+  const skipped = first && segments.all().findLast(({ baseOffset, size }) => baseOffset < first.baseOffset && size > 0);
+  if (skipped === undefined) return false;
+
+  return unlessCorrupt(() => {
+    const { nextOffset, epoch } = skipped.readTail();
+    return epoch >= 0 && (epochs.epochAt(nextOffset - 1) ?? epoch) !== epoch;
+  }, false);
+}
+
 /** Rebuilds the leader epochs from the batches. After a damaged batch, the rest of its segment is skipped. */
 export function readEpochsFromBatches({ segments, epochs }: LogState): void {
   epochs.clear();

@@ -395,6 +395,14 @@ describe('after an unclean shutdown', () => {
     });
   }
 
+  // A follower truncates, fetches other records, and is killed before it has written either checkpoint again.
+  for (const recoveryPoint of [6, 7, 8, 9, 12])
+    test(`finds the start of an epoch below the stale recovery point ${recoveryPoint}`, async () => {
+      const { fixture, log } = await tenRecords();
+      fixture.storage.replaceFile(file('leader-epoch-checkpoint'), Buffer.from('0\n1\n0 0\n'));
+      assert.deepEqual(fixture.open({ isClean: false, recoveryPoint }).epochEntries, log.epochEntries);
+    });
+
   test('forgets a truncated leader epoch that the checkpoint has in the middle of a batch', async () => {
     const fixture = new LogFixture();
     const log = fixture.open();

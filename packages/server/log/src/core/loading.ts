@@ -19,6 +19,7 @@ import type { Storage } from '@skarab/storage';
 import {
   areEpochsConfirmed,
   confirmedStartOffset,
+  isRecoveryPointStale,
   readEpochsFromBatches,
   warnOfLostStartOffset,
 } from './checkpoint-checks.ts';
@@ -72,8 +73,10 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   yield* openSegments(state, finishSwaps(state, options.fileNames), options, damaged);
   if (segments.sizeInBytes > (options.summary?.[0] ?? Number.POSITIVE_INFINITY)) quarantineCoveredSegments(state);
   if (options.mayHaveLostPower && hasLostProducers(state, options)) epochs.clear();
+  const recoveryPoint =
+    !options.isClean && isRecoveryPointStale(state, options.recoveryPoint) ? 0 : options.recoveryPoint;
   if (options.isClean) yield* truncateIncompleteTail(state, options, damaged);
-  else yield* recover(state, options, damaged);
+  else yield* recover(state, { ...options, recoveryPoint }, damaged);
 
   const { logStartOffset, endOffset } = findBounds(state, options, firstEpochOffset);
   if (segments.isEmpty)
@@ -81,7 +84,7 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   const nextOffset = endOffset ?? segments.active.baseOffset;
   // Only a flush advances the recovery point. A clean shutdown ends with a flush, so the recovery point is then the log
   // end offset.
-  state.recoveryPoint = options.isClean && endOffset !== null ? nextOffset : options.recoveryPoint;
+  state.recoveryPoint = options.isClean && endOffset !== null ? nextOffset : recoveryPoint;
 
   if (options.hasLostEpochs || !areEpochsConfirmed(state, logStartOffset)) readEpochsFromBatches(state);
   // An empty tiered log keeps its epoch entry. The entry distinguishes a log that never had records from a log that has
