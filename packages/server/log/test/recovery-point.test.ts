@@ -9,6 +9,7 @@ import { defaultLogConfig } from '@skarab/config';
 import { MemoryStorage } from '@skarab/storage';
 import { LogManager } from '../src/index.ts';
 import { appendValues, batchOf, LogFixture, START_MS } from '../src/testing/log-fixture.ts';
+import { at, ManagerFixture } from '../src/testing/manager-fixture.ts';
 
 test('deleting records does not advance the recovery point', () => {
   const fixture = new LogFixture();
@@ -42,4 +43,24 @@ test('a start corrects the checkpointed recovery point of a log that was truncat
   await open();
   const text = Buffer.from(storage.readFile('/a/recovery-point-offset-checkpoint')!).toString();
   assert.equal(text, '0\n1\nt 0 1\n');
+});
+
+test('a truncation below the recovery point is pending until the checkpoint is durable', async () => {
+  const fixture = new ManagerFixture();
+  const manager = await fixture.open();
+  fixture.append(manager, 't', 0, 'a', 'b');
+  const log = manager.get(at('t'))!;
+  await manager.host.flushed(log);
+  await manager.checkpoint();
+
+  fixture.append(manager, 't', 0, 'c');
+  log.truncateTo(2);
+  assert.equal(log.isCheckpointPending, false);
+
+  log.truncateTo(1);
+  assert.equal(log.isCheckpointPending, true);
+  await fixture.settle();
+  assert.equal(log.isCheckpointPending, false);
+  fixture.storage.crash();
+  assert.equal(fixture.text('/a/recovery-point-offset-checkpoint'), '0\n1\nt 0 1\n');
 });

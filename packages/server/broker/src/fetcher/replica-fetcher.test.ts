@@ -231,6 +231,15 @@ test('does not fetch while the log is written in the background', () => {
   assert.equal(scene.fetcher.next(1020).kind, 'fetch');
 });
 
+test('does not fetch until the recovery point that a truncation has lowered is checkpointed', () => {
+  const scene = new Scene();
+  const { log } = scene.follower;
+  log.state.pendingCheckpoints = 1;
+  assert.deepEqual(scene.fetcher.next(1000), { kind: 'wait', untilMs: 1020 });
+  log.state.pendingCheckpoints = 0;
+  assert.equal(scene.fetcher.next(1020).kind, 'fetch');
+});
+
 test('a request without a partition that is being written says when to look at that partition again', () => {
   const scene = new Scene();
   scene.fetcher.add(Object.assign(new Replica(2, 1).partition, { index: 1 }));

@@ -484,12 +484,13 @@ export class ReplicaFetcher {
 }
 
 /**
- * Returns whether a partition must not be fetched until its pending writes complete. There are two reasons to wait:
+ * Returns whether a partition must not be fetched until its pending writes complete. There are three reasons to wait:
  * - The next response may require a truncation.
  * - The fetch would report records as replicated before they are written, or before they are synced (flush.messages).
+ * - After a crash, recovery would skip the fetched records, because the checkpoint has a stale recovery point.
  */
 function isUnwritten({ partition: { log }, fetchOffset }: FollowedPartition): boolean {
-  return log.isBeingWritten || log.logEndOffset < fetchOffset;
+  return log.isBeingWritten || log.logEndOffset < fetchOffset || log.isCheckpointPending;
 }
 
 function keyOf(topicId: string, partition: number): string {

@@ -36,7 +36,7 @@ interface LogStateOptions {
   /** Called after a new segment was started: the previous one should be made durable. */
   readonly onRolled: () => void;
   /** Called after a truncation: checkpointed offsets may now be too high. */
-  readonly onTruncated: () => void;
+  readonly onTruncated: (oldRecoveryPoint: number) => void;
 }
 
 /**
@@ -77,7 +77,7 @@ export class LogState {
   /** Number of background writes that have not finished, including superseded ones. */
   unfinishedWrites = 0;
   readonly onRolled: () => void;
-  readonly onTruncated: () => void;
+  readonly onTruncated: (oldRecoveryPoint: number) => void;
   readonly #allowsBackgroundWrites: boolean;
   /** Removed segments whose files have been renamed and will be deleted later. */
   readonly removedSegments = new Set<LogSegment>();
@@ -112,6 +112,8 @@ export class LogState {
   stagedEndOffset = 0;
   highWatermark = 0;
   recoveryPoint = 0;
+  /** The number of truncations that have lowered the recovery point, and whose checkpoint is not durable yet. */
+  pendingCheckpoints = 0;
   lastFlushMs: number;
   /** True if files were created or renamed since the partition directory was last synced. */
   isDirectoryDirty = false;

@@ -120,6 +120,14 @@ export class PartitionLog {
     return this.state.unfinishedWrites > 0;
   }
 
+  /**
+   * True from a truncation below the recovery point until the lower recovery point is durable. Recovery could skip
+   * records that are appended meanwhile.
+   */
+  get isCheckpointPending(): boolean {
+    return this.state.pendingCheckpoints > 0;
+  }
+
   get highWatermark(): number {
     return this.state.highWatermark;
   }

@@ -107,7 +107,8 @@ function finishTruncation(state: LogState, endOffset: number): void {
   state.durableBaseOffset = 0;
   // Make the next flush sync the directory. Until that sync, a power loss could undo the truncation.
   state.isDirectoryDirty = true;
+  const oldRecoveryPoint = state.recoveryPoint;
   state.setEnd(endOffset);
   state.knownBounds = [];
-  state.onTruncated();
+  state.onTruncated(oldRecoveryPoint);
 }

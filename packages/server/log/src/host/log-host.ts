@@ -55,7 +55,7 @@ export class LogHost implements LogEnvironment {
   /** The listener that is notified of appends. May be set after construction. */
   listener: LogListener;
   /** Called after a truncation: checkpointed offsets may now be too high. */
-  onTruncated: (log: PartitionLog) => void = () => {};
+  onTruncated: (log: PartitionLog, oldRecoveryPoint: number) => void = () => {};
   /**
    * The directories into which records were quarantined. An operator may have deleted some of these directories since.
    */

@@ -48,9 +48,15 @@ export class LogManager implements MaintenanceOwner {
       onFailure?.(logDir, error);
     });
 
-    this.host.onTruncated = (log) => {
+    this.host.onTruncated = (log, oldRecoveryPoint) => {
       const directory = this.directories.get(log.logDir);
-      directory?.recoveryPoints.write().catch((error: StorageError) => this.onStorageError(log.logDir, error));
+      const written = directory?.recoveryPoints
+        .write()
+        .catch((error: StorageError) => this.onStorageError(log.logDir, error));
+      if (written !== undefined && log.recoveryPoint < oldRecoveryPoint) {
+        log.state.pendingCheckpoints++;
+        void written.then(() => log.state.pendingCheckpoints--);
+      }
       this.#cleaner?.onTruncated(log);
     };
 

@@ -117,7 +117,7 @@ function prepare(host: LogHost, directory: string, options: OpenLogOptions): { l
       producers: new ProducerState(`${topic}-${partition}`),
       snapshots: new ProducerSnapshots(storage, logger, directory, fileNames),
       onRolled: () => host.flush(log, () => {}),
-      onTruncated: () => host.onTruncated(log),
+      onTruncated: (oldRecoveryPoint) => host.onTruncated(log, oldRecoveryPoint),
       allowsBackgroundWrites: options.allowsBackgroundWrites ?? false,
     },
     host,
