@@ -90,7 +90,8 @@ test('random streams members match the JVM', async (t) => {
   let assignedCount = 0;
   const runs = seeds(40);
   for (const seed of runs) {
-    const world = new StreamsWorld(seed, countingRandom());
+    // After some moves, the JVM gives a standby task to two members of one process. See the README.
+    const world = new StreamsWorld(seed, countingRandom(), { movesFreely: false });
     for (let step = 0; step < 200; step++) world.step();
     world.host.shutdown();
     assignedCount += world.assignedCount;

@@ -36,7 +36,7 @@ const sizes = [3, 3, 3, 3, 3, 5];
 /** A member with the state from its last response. */
 interface Client {
   readonly groupId: string;
-  readonly processId: string;
+  processId: string;
   readonly memberId: string;
   readonly topology: string;
   readonly hasEndpoint: boolean;
@@ -55,8 +55,11 @@ export class StreamsWorld {
   readonly #topologies: readonly string[];
   readonly #clients: Client[] = [];
   readonly #topics = new Map<string, { size: number; generation: number }>();
+  readonly #movesFreely: boolean;
 
-  constructor(seed: number, random: Random) {
+  /** If `movesFreely` is false, a static member never moves into a process that has other members. */
+  constructor(seed: number, random: Random, { movesFreely = true } = {}) {
+    this.#movesFreely = movesFreely;
     this.random = seededRandom(seed);
     this.host = new GroupHost({
       random,
@@ -111,6 +114,9 @@ export class StreamsWorld {
       active: [],
       standby: [],
     };
+    // Instance i1 stays in a shared process. The others move between processes of their own.
+    if (!this.#movesFreely && client.instanceId !== null)
+      client.processId = client.instanceId === 'i1' ? 'p1' : `${client.processId}-${client.instanceId}`;
     this.#clients.push(client);
     this.#beat(client);
   }
