@@ -119,8 +119,10 @@ async function growVolumes(cluster: OperatedCluster): Promise<void> {
 async function changeControllers(cluster: OperatedCluster): Promise<void> {
   for (const replicas of [2, 0]) {
     await cluster.applyPool('more', replicas, ['controller']);
-    await cluster.untilReady(async () => (await uidsOf(cluster)).length === 3 + replicas);
-    assert.equal((await votersOf(cluster)).length, 3 + replicas);
+    // A pool does not change the generation of the Kafka, whose status can still be the old one when the pods exist.
+    await cluster.untilReady(async () =>
+      [await uidsOf(cluster), await votersOf(cluster)].every(({ length }) => length === 3 + replicas),
+    );
   }
   const lost = (await votersOf(cluster)).find(({ id }) => id === 1)!.directoryId;
   await cluster.kubernetes.kubectl('annotate', 'pod/shop-nodes-1', 'strimzi.io/delete-pod-and-pvc=true');
