@@ -33,11 +33,9 @@ test('nodes, registry and a client reach each other with TLS', { timeout: 1_700_
     ...tls,
     'ssl.endpoint.identification.algorithm': '',
   };
-  await Promise.all([
-    helm.apply('skarab', values),
-    helm.apply('skarab-schema-registry', { secrets: values.secrets, https: true, config }),
-    kubernetes.startClient(values.secrets),
-  ]);
+  await Promise.all([helm.apply('skarab', values), kubernetes.startClient(values.secrets)]);
+  // The registry creates its topic with only as many replicas as there are brokers at that moment.
+  await helm.apply('skarab-schema-registry', { secrets: values.secrets, https: true, config });
 
   const selector = '--selector=app.kubernetes.io/name=skarab-schema-registry';
 
