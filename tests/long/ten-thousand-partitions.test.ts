@@ -13,6 +13,8 @@ import { assertNotBlocked, NodeMetrics } from '../system/durability/node-metrics
 import { WideTopics } from '../system/durability/wide-topics.ts';
 
 const IDS = [1, 2, 3];
+/** A clean shutdown syncs the files of all 30,000 replicas, which share one disk. */
+const STOP_TIMEOUT_MS = 900_000;
 
 /** Three nodes and their metrics. */
 class WatchedCluster {
@@ -60,7 +62,7 @@ class WatchedCluster {
   }
 }
 
-test('ten thousand partitions do not block the event loop of any node', { timeout: 800_000 }, async (t) => {
+test('ten thousand partitions do not block the event loop of any node', { timeout: 3_000_000 }, async (t) => {
   const watched = await WatchedCluster.prepare(t);
   const { cluster } = watched;
   const topics = new WideTopics(['wide-a', 'wide-b'], 5000);
@@ -86,7 +88,7 @@ test('ten thousand partitions do not block the event loop of any node', { timeou
   await watched.stage('start after kill -9', () => watched.start());
   await watched.stage('writing after kill -9', () => write());
   const stopping = performance.now();
-  await Promise.all(cluster.nodes.map((node) => node.stop()));
+  await Promise.all(cluster.nodes.map((node) => node.stop(STOP_TIMEOUT_MS)));
   t.diagnostic(`clean shutdown: ${Math.round(performance.now() - stopping)} ms`);
   await watched.stage('start after a clean shutdown', () => watched.start());
   await watched.stage('writing after a clean shutdown', () => write());

@@ -175,14 +175,14 @@ export class NodeProcess {
    *
    * @throws If a node of Skarab that had started does not exit with code 0.
    */
-  async stop(): Promise<void> {
+  async stop(timeoutMs = STOP_TIMEOUT_MS): Promise<void> {
     const child = this.#child;
     if (child === undefined) return this.#ended;
     const isJvm = this.#distribution instanceof KafkaJvm;
     const wasServing = this.#isServing;
 
     child.kill('SIGTERM');
-    const timer = setTimeout(() => child.kill('SIGKILL'), isJvm ? JVM_STOP_TIMEOUT_MS : STOP_TIMEOUT_MS);
+    const timer = setTimeout(() => child.kill('SIGKILL'), isJvm ? JVM_STOP_TIMEOUT_MS : timeoutMs);
     await this.#ended;
     clearTimeout(timer);
 
