@@ -6,8 +6,8 @@ import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
 import { breakRule, parseRules, type Rule } from './rules.ts';
 
-const TEST_TIMEOUT_MS = 60_000;
-const FILE_TIMEOUT_MS = 300_000;
+const TEST_TIMEOUT_MS = 240_000;
+const FILE_TIMEOUT_MS = 900_000;
 const root = resolve(import.meta.dirname, '../..');
 const loader = pathToFileURL(join(import.meta.dirname, 'load-broken.ts')).href;
 
