@@ -170,8 +170,10 @@ test('verify finds a deleted key, a foreign record, and a group that would skip'
     { name: 'A.t', partitions: 2 },
     { name: 'A.table', partitions: 2, configs: { 'cleanup.policy': 'compact' } },
   ]);
+  // Retention would delete records with an old timestamp.
+  const timestamp = Date.now();
   const of = (partition: number, ...entries: string[]) =>
-    entries.map((entry) => ({ partition, key: entry[0]!, value: entry.slice(1) || null, timestamp: 1000 }));
+    entries.map((entry) => ({ partition, key: entry[0]!, value: entry.slice(1) || null, timestamp }));
 
   await a.broker.produce('t', [...of(0, 'a1', 'b1', 'c1'), ...of(1, 'a1')]);
   await b.broker.produce('A.t', [...of(0, 'a1', 'b1', 'c1'), ...of(1, 'a1', 'z9')]);
