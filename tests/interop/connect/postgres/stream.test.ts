@@ -4,11 +4,12 @@ import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { SourcePosition } from '@skarab/connector';
+import { SourceRun } from '@skarab/connector';
 import { simulateDelay } from '../../../harness/delays.ts';
 import { until } from '../../../harness/eventually.ts';
 import { startPostgres } from '../../../harness/postgres/postgres.ts';
 import { isFullRun } from '../../../harness/time-limits.ts';
-import { brief, type Event, TestSource } from './source-runs.ts';
+import { brief, source as connector, type Event, TestSource } from './source-runs.ts';
 
 const TABLE = 'create table t (id int primary key, v text)';
 const insert = (...ids: number[]): string => `insert into t values ${ids.map((id) => `(${id})`)}`;
@@ -184,6 +185,24 @@ test('the stream', async (t) => {
     await starting;
     await second.query(insert(1));
     assert.deepEqual((await second.take(1)).map(brief), ['c 1']);
+  });
+
+  await t.test('starts again if a zombie task has stored an offset while it waited for the slot', async () => {
+    await using zombie = await (await TestSource.create(postgres, 'zombie', TABLE)).start();
+    await zombie.run.next();
+    await zombie.commit();
+    const stale = [zombie.offsets[0]!.sourceOffset];
+    await zombie.query(insert(1));
+    await zombie.take(1);
+    await nextOffset(zombie);
+    await zombie.stop();
+
+    const storedOffsets = async () => [stale.pop() ?? zombie.offsets[0]!.sourceOffset];
+    const racing: typeof connector = {
+      ...connector,
+      start: (context) => connector.start({ ...context, storedOffsets }),
+    };
+    await assert.rejects(SourceRun.start(racing, zombie.config()), { name: 'RetriableError' });
   });
 
   await t.test('fails for good if the slot was dropped or advanced, unless the settings say how to go on', async () => {

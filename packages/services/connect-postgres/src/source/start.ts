@@ -2,7 +2,7 @@
  * Starts a source task. It validates the stored offset against the slot and prepares the database before it opens the
  * stream.
  */
-import { PermanentError, type SourceItem, type SourceTask, sleep } from '@skarab/connector';
+import { PermanentError, RetriableError, type SourceItem, type SourceTask, sleep } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { quoteIdentifier } from '../connection/sql.ts';
 import { createCaptureConfig } from '../core/capture.ts';
@@ -147,6 +147,11 @@ async function openStream(
   const { context, queue, capture, watch, monitor } = dependencies;
   const session = await openSession(context, 'catalog', dependencies.signal);
   const slot = await readIdleSlot(session, context);
+  // The slot's previous user may have been a zombie task, which stores an offset before it advances the slot.
+  const [latest] = await context.storedOffsets([dependencies.records.partition]);
+  if ((latest && readOffset(latest).lsn) !== stored?.lsn)
+    throw new RetriableError('Another task has stored an offset while this one waited for the slot');
+
   const [end] = await session.query(`select ${WAL_END}, pg_is_in_recovery()`);
   const walEnd = parseLsn(end![0]!);
   const connection = await openSession(context, 'replication', closed);
