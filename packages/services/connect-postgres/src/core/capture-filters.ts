@@ -1,7 +1,7 @@
 /** Which tables and columns are captured, and what their topics are called. */
 import { JavaPattern } from '@skarab/connector';
-import { OFFSETS_TABLE } from './extensions.ts';
 import { adjustSchemaName } from './name-adjustment.ts';
+import { OFFSETS_TABLE } from './offsets-table-name.ts';
 import { nameFilter, splitEntries } from './patterns.ts';
 import type { SourceSettings } from './settings.ts';
 

@@ -2,6 +2,8 @@
  * Creates records in Debezium's format. `ChangeStream` sets their source offsets later, once it knows how many records
  * a change has.
  */
+
+import { SUPERSEDED } from '@skarab/connect-plugins/debezium';
 import { type Header, type Schema, type SourceKey, schemaOf } from '@skarab/connector';
 import type { TableName } from './capture-filters.ts';
 import {
@@ -11,7 +13,6 @@ import {
   type SnapshotMark,
   transactionSchemas,
 } from './envelope.ts';
-import { SUPERSEDED } from './extensions.ts';
 import type { Lsn } from './lsn.ts';
 import type { LogicalMessage, RowChange, Tuple } from './pgoutput.ts';
 import type { Row } from './row-decoder.ts';

@@ -1,12 +1,12 @@
 /** Converts the column strings of a row to a Connect struct. Schemas and parsers are prepared once per table. */
+
+import { BACKFILL, placeholderBytes, placeholderTest, RECREATED } from '@skarab/connect-plugins/debezium';
 import { DataError, type Field, PermanentError, type Schema } from '@skarab/connector';
 import type { CaptureConfig } from './capture.ts';
 import { idOf } from './capture-filters.ts';
 import { isImpliedByDefault, parseColumnDefault } from './column-default.ts';
-import { BACKFILL, RECREATED } from './extensions.ts';
 import { adjustFieldName } from './name-adjustment.ts';
 import type { Tuple } from './pgoutput.ts';
-import { placeholderBytes, placeholderTest } from './placeholders.ts';
 import type { TableInfo } from './table-info.ts';
 import { stringType } from './types/strings.ts';
 import { mapType } from './types/type-map.ts';

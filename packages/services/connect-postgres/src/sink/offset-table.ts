@@ -16,7 +16,7 @@ import { checkVersionPrefix } from '@skarab/base';
 import type { PartitionOffset, TopicPartition } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { quoteLiteral } from '../connection/sql.ts';
-import { OFFSETS_TABLE } from '../core/extensions.ts';
+import { OFFSETS_TABLE } from '../core/offsets-table-name.ts';
 import { assertCount } from './core/assertion.ts';
 import type { StoredPosition } from './core/positions.ts';
 

@@ -3,6 +3,7 @@
  * offset-table.ts explains why each is applied exactly once.
  */
 import { TimeSlice } from '@skarab/base';
+import { placeholderTest, SUPERSEDED } from '@skarab/connect-plugins/debezium';
 import {
   DataError,
   type LogPosition,
@@ -16,8 +17,6 @@ import {
   type TopicPartition,
 } from '@skarab/connector';
 import { DatabaseError, TableBusyError } from '../connection/database-error.ts';
-import { SUPERSEDED } from '../core/extensions.ts';
-import { placeholderTest } from '../core/placeholders.ts';
 import { failedAssertion } from './core/assertion.ts';
 import { type Change, ChangeReader } from './core/changes.ts';
 import { keyOf, Positions, type StoredPosition } from './core/positions.ts';

@@ -5,9 +5,9 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { ConsumerRecord, Kafka } from '@skarab/client';
 import { type Fields, isFields, jsonText } from '@skarab/connect-plugins/data';
+import { placeholderTest } from '@skarab/connect-plugins/debezium';
 import { type Clock, type Converter, type Data, type Field, type Schema, sleep } from '@skarab/connector';
 import type { Tuple } from '../core/pgoutput.ts';
-import { placeholderTest } from '../core/placeholders.ts';
 import type { Table } from '../core/table.ts';
 import { createFormatter } from '../sink/core/column-values.ts';
 import { fieldOf } from '../transforms/change-event.ts';

@@ -1,11 +1,12 @@
 /** The table of PostgreSQL types that Debezium supports, with their mappings. */
+
+import { nameUuid } from '@skarab/connect-plugins/debezium';
 import { schemaOf } from '@skarab/connector';
 import type { SourceSettings } from '../settings.ts';
 import { arrayType } from './array.ts';
 import { type CatalogType, type ColumnType, debezium, resolveDomain, type TypeMapper } from './column-type.ts';
 import { GEOMETRIC_TYPES } from './geometry.ts';
 import { interval } from './interval.ts';
-import { nameUuid } from './name-uuid.ts';
 import { float32, float64, money, numeric, sparseVector, vector } from './numbers.ts';
 import { bits, bytea, hstore, stringType, unknownType } from './strings.ts';
 import { date, time, timestamp, timestamptz, timetz } from './times.ts';

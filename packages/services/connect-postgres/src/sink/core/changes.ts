@@ -1,6 +1,7 @@
 /** Converts sink records to table changes. A record's value is either a plain row or a Debezium envelope. */
 import { Buffer } from 'node:buffer';
 import { type Fields, fieldOf, isFields } from '@skarab/connect-plugins/data';
+import { type ChangeEvent, readChangeEvent } from '@skarab/connect-plugins/debezium';
 import { DataError, type Field, type Schema, type SinkRecord, type StructSchema, schemaOf } from '@skarab/connector';
 import { quoteIdentifier } from '../../connection/sql.ts';
 import type { SinkOptions } from './sink-options.ts';
@@ -197,37 +198,12 @@ export class ChangeReader {
   }
 }
 
-interface Unwrapped {
-  /** The kind of change, or undefined for an event that changes no row, such as a logical decoding message. */
-  readonly kind: Change['kind'] | undefined;
-  /** The new row, for writes only. A delete takes its key from the record key. */
-  readonly row?: Fields;
-  readonly rowSchema?: StructSchema;
-  readonly source?: unknown;
-}
-
-const KINDS: Readonly<Record<string, Change['kind']>> = {
-  c: 'write',
-  r: 'write',
-  u: 'write',
-  d: 'delete',
-  t: 'truncate',
-};
-
-function unwrap({ value, valueSchema: schema }: SinkRecord): Unwrapped {
-  if (value === null) return { kind: 'delete' };
-  if (schema?.type !== 'struct' || !isFields(value))
+function unwrap(record: SinkRecord): ChangeEvent {
+  if (record.value !== null && record.valueSchema?.type !== 'struct')
     throw new DataError(
       'The value must be a struct with a schema; use Avro, Protobuf, or JsonConverter with schemas.enable=true',
     );
-  if (schema.name?.endsWith('.MessageValue')) return { kind: undefined };
-  const rowSchema = schema.name?.endsWith('Envelope')
-    ? schema.fields.find(({ name }) => name === 'after')?.schema
-    : undefined;
-  if (rowSchema?.type !== 'struct') return { kind: 'write', row: value, rowSchema: schema };
-  const kind = KINDS[String(value['op'])];
-  const { after: row, source } = value;
-  if (kind === undefined || (kind === 'write' && !isFields(row)))
-    throw new DataError('The envelope has no known op, or lacks its row');
-  return kind === 'write' ? { kind, row: row as Fields, rowSchema, source } : { kind, source };
+  const event = readChangeEvent(record);
+  // A delete takes its key from the record key, so its layout does not depend on the row.
+  return event.kind === 'write' ? event : { kind: event.kind, source: event.source };
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { placeholderTest } from '@skarab/connect-plugins/debezium';
 import { readSettings, type Schema, type SinkRecord, schemaOf } from '@skarab/connector';
-import { placeholderTest } from '../../core/placeholders.ts';
 import { debeziumOptions, debeziumSinkSettings } from '../sink-settings.ts';
 import { ChangeReader, type TableShape } from './changes.ts';
 import { parseJdbcUrl } from './jdbc-url.ts';

@@ -2,9 +2,10 @@
  * Implements schema evolution: generates the DDL that creates or alters a table so that it has the columns of a
  * `TableShape`.
  */
+
+import { BACKFILL, RECREATED } from '@skarab/connect-plugins/debezium';
 import { DataError, type Field, PermanentError } from '@skarab/connector';
 import { quoteIdentifier, quoteLiteral } from '../../connection/sql.ts';
-import { BACKFILL, RECREATED } from '../../core/extensions.ts';
 import type { TableShape } from './changes.ts';
 import { shortTypeName } from './column-fit.ts';
 import { columnTypeOf, createFormatter } from './column-values.ts';

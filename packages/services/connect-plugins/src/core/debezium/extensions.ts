@@ -1,4 +1,4 @@
-/** What the source tells the sink in addition to Debezium's format. Other consumers can ignore all of it. */
+/** What our source adds for sinks, in addition to Debezium's format. Other consumers can ignore all of it. */
 
 /**
  * A schema parameter of an added column. It says what the rows that existed before have in that column: `null`,
@@ -17,6 +17,3 @@ export const RECREATED = '__skarab.recreated';
  * A later record deletes or replaces the row.
  */
 export const SUPERSEDED = '__skarab.superseded';
-
-/** The table in which the sink stores its offsets. The source never captures it, because that would be a loop. */
-export const OFFSETS_TABLE = 'skarab_sink_offsets';
