@@ -259,7 +259,7 @@ async function openResources(options: ConnectWorkerOptions): Promise<WorkerResou
   const settings = { ...resolveSettings(taskSettings, options), ...resolveSettings(clusterSettings, options) };
   const cluster =
     offsetFile === undefined ? { groupId: settings.groupId, offsetTopic: settings.offsetTopic } : undefined;
-  const allowedPaths = [...settings.allowedPaths, ...(options.ownPaths ?? [])];
+  const allowedPaths = [...settings.allowedPaths, ...(options.ownPaths ?? []), settings.dataDirectory].filter(Boolean);
   const profile: WorkerProfile = { settings: { ...settings, allowedPaths }, properties, cluster };
   checkProfile(profile, settings);
 

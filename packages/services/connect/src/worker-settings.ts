@@ -79,6 +79,11 @@ export const taskSettings = {
    */
   allowedPaths: restricting(list('connector.allowed.paths', [])),
   /**
+   * The directory for files that a connector's configuration gives no place. An Iceberg sink without a catalog writes
+   * its tables to the subdirectory `warehouse`. All workers of a cluster must share the directory.
+   */
+  dataDirectory: text('connector.data.dir', ''),
+  /**
    * The addresses that connectors may name, such as `https://api.example.com/v1`, `postgresql://db:5432` or
    * `broker:9092`. A bucket at AWS is `https://s3.amazonaws.com/BUCKET`. By default, or with `*`, all addresses are
    * allowed. The worker's own credentials are sent only to addresses that are listed explicitly.

@@ -21,7 +21,7 @@ const HEADERS_NAME = /(^|[._])headers(\.(additional|custom|extra|static))?$/i;
  * the webhook.
  */
 const WEBHOOK_NAME = /(^|\.)(http(\.api)?|webhook)\.ur[il]$/i;
-const ADDRESS_NAME = /(^|[._])(host(name)?|port|ur[il]s?|servers|endpoint)$/i;
+const ADDRESS_NAME = /(^|[._-])(host(name)?|port|ur[il]s?|servers|endpoint)$/i;
 const PROTECTION_NAME = /security\.protocol|sasl\.mechanism|trust|sslmode|sslrootcert|identification\.algorithm/i;
 
 /** Patterns for secrets inside a value. The secret is in the first capture group that matched. */

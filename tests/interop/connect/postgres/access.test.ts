@@ -119,6 +119,8 @@ test('access to the database', async (t) => {
       clock: foregroundClock,
       random: systemRandom,
       resolveFile: (path: string) => path,
+      dataDirectory: undefined,
+      checkUrl: () => {},
       kafka: () => assert.fail(),
       reportStall: () => assert.fail(),
     };

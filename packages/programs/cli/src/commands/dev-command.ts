@@ -74,6 +74,7 @@ function servicesOf(values: Values, hasCommand: boolean): WantedService[] {
   const isSet = (option: string): boolean => Reflect.get(values, option) === true;
   const files = values['connect-files'];
   const ofConnect = {
+    'connector.data.dir': './skarab-connect',
     ...(files && { 'file.connectors.directory': files }),
     // With the default of a minute, the demo's sink would seem to be stuck at its first record.
     ...(values.demo && { 'offset.flush.interval.ms': '2000' }),

@@ -73,13 +73,19 @@ export class SinkProgress {
    * - Its partition is not assigned.
    * - It is past what the task has received.
    */
-  committable(durable: readonly PartitionOffset[]): LogPosition[] {
-    return durable.flatMap(({ topic, partition, offset }) => {
+  committable(durable: readonly LogPosition[]): LogPosition[] {
+    return durable.flatMap(({ topic, partition, offset, metadata }) => {
       const { position = -1, committed, log } = this.#partitions.get(keyOf({ topic, partition })) ?? {};
       if (offset < 0 || offset > position || offset === committed) return [];
       // With the leader epoch, the next owner of the partition detects a truncation.
       const leaderEpoch = offset === position ? log?.leaderEpoch : undefined;
-      return { topic, partition, offset, ...(leaderEpoch !== undefined && { leaderEpoch }) };
+      return {
+        topic,
+        partition,
+        offset,
+        ...(leaderEpoch !== undefined && { leaderEpoch }),
+        ...(metadata && { metadata }),
+      };
     });
   }
 

@@ -18,7 +18,7 @@ import { isTask } from '../core/job.ts';
 import { CONNECTOR_TYPES, isFileConnector, type PluginCatalogue } from '../core/plugin-catalogue.ts';
 import { captureFailure, type Failure } from '../core/restart-policy.ts';
 import { createRedactor } from '../core/secrets.ts';
-import { resolveFile } from '../plugins/allowlist.ts';
+import { checkUrl, resolveFile } from '../plugins/allowlist.ts';
 import type { JobSpec, MetricSample, WorkerLink } from './job-contract.ts';
 import { redactingLogger } from './redacting-logger.ts';
 import { Stalls } from './stalls.ts';
@@ -162,6 +162,8 @@ export class JobScope {
       },
       reportStall: this.stalls.report,
       resolveFile: (path) => resolveFile(path, isFileConnector(plugin.className), this.spec.worker.settings),
+      dataDirectory: this.spec.worker.settings.dataDirectory || undefined,
+      checkUrl: (...args) => checkUrl(this.spec.worker.settings, ...args),
       kafka: (properties) => createKafka(this.#workerContext, checkCredentials(properties, this.spec.worker)),
     };
   }

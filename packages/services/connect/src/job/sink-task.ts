@@ -54,7 +54,12 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
   const settings = readSettings(sinkConfig, config);
   const stages = new RecordStages(scope);
   const context = scope.connectorContext(plugin);
-  const defaults = { ...CONSUMER_DEFAULTS, ...scope.clientId('consumer'), 'group.id': `connect-${job.connector}` };
+  const defaults = {
+    ...CONSUMER_DEFAULTS,
+    ...plugin.consumerDefaults,
+    ...scope.clientId('consumer'),
+    'group.id': `connect-${job.connector}`,
+  };
   const kafka = scope.kafkaFor('consumer', defaults);
   const admin = scope.own(kafka.admin());
   const deadLetterQueue = await DeadLetterQueue.open(scope, settings);
@@ -103,11 +108,12 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
       committedOffsets: async (partitions) => {
         const groupId = clientProperties('consumer', config, worker, defaults)['group.id']!;
         const { offsets } = await admin.listGroupOffsets({ groupId, partitions }, { signal: scope.signal });
-        return offsets.map(({ topic, partition, offset, leaderEpoch }) => ({
+        return offsets.map(({ topic, partition, offset, leaderEpoch, metadata }) => ({
           topic,
           partition,
           offset,
           ...(leaderEpoch >= 0 && { leaderEpoch }),
+          ...(metadata && { metadata }),
         }));
       },
       partitionCount: async (topic) => (await admin.describeTopics(topic, { signal: scope.signal })).partitions.length,

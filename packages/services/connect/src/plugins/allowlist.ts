@@ -39,6 +39,12 @@ export function resourcesIn(config: Properties, isFileConnector: boolean): Resou
       return text.trim() ? [{ setting, list: 'fileDirectories', value: text.trim() }] : [];
     if (setting === 's3.bucket.name' && !config['store.url']?.trim())
       return [{ setting, list: 'allowedUrls', value: awsUrlOf(text.trim(), config['s3.region']?.trim()) }];
+    if (
+      setting === 'iceberg.catalog.warehouse' &&
+      !config['iceberg.catalog.uri']?.trim() &&
+      /^\s*(file:|[./])/.test(text)
+    )
+      return [{ setting, list: 'allowedPaths', value: text.trim().replace(/^file:(\/\/)?/, '') }];
     const port = HOST.test(setting) ? config[setting.replace(HOST, '$1port')]?.trim() : undefined;
     const whole = port && text.trim() ? `${text.trim()}:${port}` : text;
     return resourcesOf(setting, whole).map(([list, value]) => ({ setting, list, value }));
@@ -124,22 +130,29 @@ export function checkAllowlist(config: Properties, isFileConnector: boolean, set
   checkAwsCredentials(config, settings);
 }
 
+/** @throws ConfigError if the worker does not allow an address, or does not trust it with its own credentials. */
+export function checkUrl(settings: TaskSettings, setting: string, url: string, getsWorkerCredentials = false): void {
+  const resource = { setting, list: 'allowedUrls', value: url } as const;
+  if (!isAllowed(resource, settings)) throw notAllowedError(resource);
+  if (!getsWorkerCredentials || isListed(url, settings.allowedUrls)) return;
+  const text = `${setting} names a server that must not get the worker's AWS credentials. Add it to ${taskSettings.allowedUrls.kafkaName} of the worker.`;
+  throw new ConfigError(setting, null, text, text);
+}
+
 /**
  * Checks that an S3 sink without its own access key connects to an allowlisted store. Such a sink signs its requests
  * with the worker's AWS credentials, and sends the worker's session token to the store.
  */
-function checkAwsCredentials(config: Properties, { allowedUrls }: TaskSettings): void {
+function checkAwsCredentials(config: Properties, settings: TaskSettings): void {
   if (config['s3.bucket.name'] === undefined || config['aws.access.key.id']?.trim()) return;
   for (const setting of ['s3.proxy.url', 's3.credentials.provider.sts.endpoint']) {
     const address = config[setting]?.trim();
-    if (!address || isListed(address, allowedUrls)) continue;
-    const text = `${setting} names a server that must not get the worker's AWS credentials. Add it to ${taskSettings.allowedUrls.kafkaName} of the worker.`;
-    throw new ConfigError(setting, null, text, text);
+    if (address) checkUrl(settings, setting, address, true);
   }
 
   const storeUrl = config['store.url']?.trim();
   const url = storeUrl || awsUrlOf(config['s3.bucket.name'].trim(), config['s3.region']?.trim());
-  if (url !== '' && isListed(url, allowedUrls)) return;
+  if (url !== '' && isListed(url, settings.allowedUrls)) return;
 
   const [setting, entry] = storeUrl ? ['store.url', 'store.url'] : ['s3.bucket.name', awsUrlOf('BUCKET')];
   const text =

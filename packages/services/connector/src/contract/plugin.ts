@@ -73,6 +73,15 @@ export interface ConnectorContext<Table extends PluginSettings> extends PluginCo
    * @throws ConfigError if the worker's `connector.allowed.paths` does not cover it.
    */
   resolveFile(path: string): string;
+  /** The worker's `connector.data.dir`, for files that the configuration gives no place. It may not exist yet. */
+  readonly dataDirectory: string | undefined;
+  /**
+   * Checks an address that the worker cannot see in the configuration, such as one that a server has sent, or one that
+   * will get the worker's own cloud credentials. The error names `setting`.
+   *
+   * @throws ConfigError if the worker's `connector.allowed.urls` does not cover it.
+   */
+  checkUrl(setting: string, url: string, getsWorkerCredentials?: boolean): void;
   /**
    * Reports that some or all of the work makes no progress, or that the copy is incomplete. The status shows `reason`
    * as its trace until a call with the same `cause` and an undefined reason. The rest of the work continues.
@@ -97,6 +106,11 @@ export interface Connector<Table extends PluginSettings> extends PluginIdentity<
    * The value of `task.class` in task configurations. It is needed only for a connector that also exists for the JVM.
    */
   readonly taskClass?: string;
+  /**
+   * Whether a task blocks its thread for long, so that a built-in connector needs a thread for each task. Plugins from
+   * `plugin.path` always get one. Default: false.
+   */
+  readonly needsThread?: boolean;
   /**
    * Validates rules that involve several settings, and may test the connection. It is called only if each setting is
    * valid on its own.

@@ -1,6 +1,6 @@
 /** The interfaces of a sink connector, which writes Kafka records to an external system. */
 import type { LogPosition, PartitionOffset, SinkRecord, TopicPartition } from '../data/record.ts';
-import type { PluginSettings } from '../settings/setting.ts';
+import type { PluginSettings, Properties } from '../settings/setting.ts';
 import type { Connector, ConnectorContext } from './plugin.ts';
 
 /** The context that a sink task receives. */
@@ -104,6 +104,8 @@ export interface SinkOffsetChange extends TopicPartition {
 export interface SinkConnector<Table extends PluginSettings = PluginSettings> extends Connector<Table> {
   /** Identifies the kind of plugin. */
   readonly kind: 'sink';
+  /** Default properties of the tasks' consumers. The worker's `consumer.*` and the connector's overrides win. */
+  readonly consumerDefaults?: Properties;
   /**
    * Called before a user alters or resets the offsets of the stopped connector. Throw to reject the change. Return true
    * if the connector guarantees that the change takes effect.

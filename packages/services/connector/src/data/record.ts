@@ -95,6 +95,8 @@ export interface LogPosition extends PartitionOffset {
    * backup can repeat its leader epochs, and is recognized by a newer record at this offset.
    */
   readonly lastRecord?: { readonly offset: number; readonly timestamp: number } | undefined;
+  /** A string that `flush` can commit with the group's offset, and that `committedOffsets` returns. */
+  readonly metadata?: string | undefined;
 }
 
 /** Where a record of a sink comes from. */

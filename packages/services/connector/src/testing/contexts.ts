@@ -72,6 +72,8 @@ export function connectorContext<Table extends PluginSettings>(
     random: options.random ?? seededRandom(1),
     metrics: { gauge: add, counter: add },
     resolveFile: (path) => path,
+    dataDirectory: undefined,
+    checkUrl: () => {},
     reportStall: (cause, reason, state = 'RUNNING') =>
       void (reason === undefined ? stalls.delete(cause) : stalls.set(cause, { reason, state })),
     kafka: options.kafka ?? withoutKafka,
