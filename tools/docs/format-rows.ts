@@ -27,6 +27,9 @@ export const FORMAT_ROWS: Readonly<Record<FormatId, readonly [place: string, ifN
   'encrypted-secret': ["values in Connect's config topic; prefix after `skarab-encrypted:`", 'The connector fails.'],
   'postgres-source-offset': ["our fields in Debezium's offset; field", TASK],
   'postgres-sink-offsets': ["the table `skarab_sink_offsets`; prefix of the table's comment", 'The task does not start.'],
+  'iceberg-offsets': ['table properties `skarab.connect.offsets.*`; field', TASK],
+  'iceberg-backfill': ['table properties `skarab.connect.backfill.*`; field', TASK],
+  'iceberg-receipts': ["metadata of the consumer group's offsets; field", TASK],
   's3-plan': ['objects below `_plans`; field', TASK],
 
   'offset-map': ['`mm2-offset-map.A.internal`; field of the key', `Translation stops, and ${COMMANDS}`],

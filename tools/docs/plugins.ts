@@ -17,6 +17,7 @@ const KINDS: Readonly<Record<Plugin['kind'], string>> = {
 
 const TITLES: Readonly<Record<string, string>> = {
   http: 'HTTP',
+  iceberg: 'Iceberg',
   mirror: 'MirrorMaker 2',
   postgres: 'PostgreSQL',
   s3: 'S3',

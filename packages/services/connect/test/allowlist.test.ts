@@ -310,3 +310,19 @@ test('a filter that its plugin would ignore is rejected', async () => {
     assert.equal(JSON.stringify(result).includes('would have no effect'), isRefused, name);
   }
 });
+
+test("the Iceberg sink reaches only allowed locations, and keeps the worker's AWS credentials from others", async () => {
+  await using server = await startServer({ ...CONFINED, 'connector.allowed.urls': '*' });
+  const sink = { 'connector.class': 'IcebergSink', topics: 't', 'iceberg.tables': 'link.t' };
+  for (const [catalog, message] of [
+    [{ warehouse: DATA }, /connector.allowed.paths/],
+    [{ warehouse: 'relative' }, /connector.allowed.paths/],
+    [{ warehouse: KEYS }, /connector.allowed.paths/],
+    [{ warehouse: 's3://lake' }, /worker's AWS credentials/],
+    [{ warehouse: 's3://lake', 's3.endpoint': 'http://127.0.0.1:1' }, /worker's AWS credentials/],
+    [{ uri: 'http://127.0.0.1:1', 'rest.sigv4-enabled': 'true' }, /worker's AWS credentials/],
+  ] as const) {
+    const settings = Object.entries(catalog).map(([name, value]) => [`iceberg.catalog.${name}`, value]);
+    await assert.rejects(server.herder.put('c', { ...sink, ...Object.fromEntries(settings) }), message);
+  }
+});

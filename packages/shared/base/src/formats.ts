@@ -20,6 +20,9 @@ export const FORMATS = {
   'encrypted-secret': { title: 'encrypted secret', version: 1 },
   'postgres-source-offset': { title: 'PostgreSQL source offset', version: 1 },
   'postgres-sink-offsets': { title: 'PostgreSQL sink offsets', version: 1 },
+  'iceberg-offsets': { title: 'Iceberg sink offsets', version: 1 },
+  'iceberg-backfill': { title: 'Iceberg column backfill', version: 1 },
+  'iceberg-receipts': { title: 'Iceberg sink receipts', version: 1 },
   's3-plan': { title: 'S3 upload plan', version: 1 },
 
   'offset-map': { title: 'offset map', version: 1 },

@@ -1,2 +1,2 @@
 export { checkStore } from './check-store.ts';
-export { type ListedObject, type ObjectStore, ObjectStoreError } from './object-store.ts';
+export { type ListedObject, type ObjectStore, ObjectStoreError, type StoredObject } from './object-store.ts';

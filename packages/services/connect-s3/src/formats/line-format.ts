@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import { Readable } from 'node:stream';
 import { createGzip } from 'node:zlib';
-import { Chunks } from './chunks.ts';
+import { Chunks } from '@skarab/data-files';
 import type { Format } from './format.ts';
 
 type Line = string | Uint8Array;

@@ -1,9 +1,8 @@
 /** Maps Connect's schemas and values to those of Parquet. Source: the logical types of parquet-format. */
 import { fieldOf, invalidType, scaleOf, typeCheckOf } from '@skarab/connect-plugins/data';
 import { DataError, type Decimal, LogicalType, type Schema } from '@skarab/connector';
-import type { ParquetWriter } from 'hyparquet-writer';
+import type { SchemaElement } from '@skarab/data-files/parquet-writer';
 
-export type SchemaElement = ParquetWriter['schema'][number];
 type Leaf = Omit<SchemaElement, 'name'>;
 
 /** The Parquet schema elements and value converter for one field, including its nested fields. */
@@ -20,7 +19,6 @@ interface Node {
 /** The Parquet schema of a file, with the function that splits a value into its columns. */
 export interface Table {
   readonly elements: SchemaElement[];
-  readonly names: string[];
   /**
    * Converts a record value to one value per column.
    *
@@ -71,7 +69,7 @@ export function mapSchema(schema: Schema): Table {
     if (isStruct && !typeCheckOf(schema)(value)) throw invalidType(schema, value);
     return nodes.map(({ convert }, index) => convert(isStruct ? fieldOf(value as never, names[index]!) : value));
   };
-  return { elements: buildGroup({ name: 'root' }, nodes), names, rowOf };
+  return { elements: buildGroup({ name: 'root' }, nodes), rowOf };
 }
 
 function buildGroup(element: SchemaElement, children: readonly Pick<Node, 'elements'>[]): SchemaElement[] {

@@ -1,4 +1,5 @@
 import { plugins as http } from '@skarab/connect-http';
+import { plugins as iceberg } from '@skarab/connect-iceberg';
 import { plugins as mirror } from '@skarab/connect-mirror';
 import { plugins as standard } from '@skarab/connect-plugins';
 import { plugins as postgres } from '@skarab/connect-postgres';
@@ -8,9 +9,9 @@ import manifest from '../../package.json' with { type: 'json' };
 import { type CatalogueEntry, describePlugin } from '../core/plugin-catalogue.ts';
 
 export const VERSION = manifest.version;
+export const BUILT_IN: readonly Plugin[] = [...standard, ...postgres, ...s3, ...iceberg, ...http, ...mirror];
 
 /** Returns the built-in plugins, followed by `further`. */
 export function builtInPlugins(further: readonly Plugin[] = []): CatalogueEntry[] {
-  const all = [...standard, ...postgres, ...s3, ...http, ...mirror, ...further];
-  return all.map((plugin) => ({ ...describePlugin(plugin, VERSION), plugin }));
+  return [...BUILT_IN, ...further].map((plugin) => ({ ...describePlugin(plugin, VERSION), plugin }));
 }

@@ -4,7 +4,7 @@ import type { ConfigProvider } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
 import { ConnectError } from '../core/connect-error.ts';
 import { pluginUses, type WorkerProfile } from '../core/connector-config.ts';
-import { connectorJob, type Job } from '../core/job.ts';
+import { connectorJob, isTask, type Job } from '../core/job.ts';
 import { LiteralSecrets } from '../core/literal-secrets.ts';
 import { type CatalogueEntry, CONNECTOR_TYPES, isFileConnector } from '../core/plugin-catalogue.ts';
 import { addPasswords, resolvePlaceholders } from '../core/secrets.ts';
@@ -12,6 +12,7 @@ import type { JobSpec, PluginHost, WorkerLink } from '../job/job-contract.ts';
 import { LocalHost } from '../job/local-host.ts';
 import type { WorkerContext } from '../job/worker-context.ts';
 import { checkAllowlist } from './allowlist.ts';
+import { BUILT_IN } from './built-in-plugins.ts';
 import { ThreadHost } from './thread-host.ts';
 
 /**
@@ -76,8 +77,8 @@ export class PluginHosts {
   }
 
   /**
-   * Creates the host for a job. It runs in its own thread if any of its plugins comes from `plugin.path`. The caller
-   * must dispose of it.
+   * Creates the host for a job. It runs in its own thread if any of its plugins comes from `plugin.path`, or needs one.
+   * The caller must dispose of it.
    */
   open(spec: JobSpec, link: WorkerLink, usesStages: boolean): PluginHost {
     const { plugins } = this.workerContext;
@@ -87,9 +88,16 @@ export class PluginHosts {
       ...stages.map(({ className, type }) => plugins.find(className, [type])),
     ];
     const modules = [...new Set(entries.flatMap((entry) => entry?.module ?? []))];
-    return modules.length === 0
+    return modules.length === 0 && !(isTask(spec.job) && this.#needsThread(entries))
       ? new LocalHost(spec, this.workerContext, link)
       : new ThreadHost(spec, this.workerContext, modules, link);
+  }
+
+  /** A `Kafka` object or a plugin that an application has passed to an embedded worker cannot move to a thread. */
+  #needsThread(entries: readonly (CatalogueEntry | undefined)[]): boolean {
+    const plugins = entries.flatMap((entry) => entry?.plugin ?? []);
+    const canMove = 'bootstrap.servers' in this.#worker.properties && plugins.every((one) => BUILT_IN.includes(one));
+    return canMove && plugins.some((one) => 'needsThread' in one && one.needsThread);
   }
 
   /**

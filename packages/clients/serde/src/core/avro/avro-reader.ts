@@ -46,6 +46,11 @@ export function avroReader(writer: AvroType, reader: AvroType, logicalTypes: Log
   };
 }
 
+/** Returns a function that reads the next of several values, such as those of a file. It ignores logical types. */
+export function avroValueReader(type: AvroType): Read {
+  return new ReaderCompiler({}).compile(type, type);
+}
+
 /** Maps each writer type to the reader types that it can be promoted to. */
 const PROMOTIONS: Readonly<Partial<Record<AvroType['type'], readonly AvroType['type'][]>>> = {
   int: ['long', 'float', 'double'],

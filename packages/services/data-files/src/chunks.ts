@@ -20,6 +20,11 @@ export class Chunks {
   #last = Buffer.alloc(0);
   #used = 0;
   #rowCount = 0;
+  readonly #firstSize: number;
+
+  constructor(firstSize = FIRST_CHUNK_SIZE) {
+    this.#firstSize = firstSize;
+  }
 
   /** Appends a row, followed by the optional separator `end`. Both go into the same chunk. */
   append(row: string | Uint8Array, end?: Uint8Array): void {
@@ -40,7 +45,7 @@ export class Chunks {
 
   #begin(size: number): void {
     if (this.#rowCount > 0) this.#keepLast();
-    this.#last = Buffer.allocUnsafeSlow(Math.max(size, Math.min(this.size + FIRST_CHUNK_SIZE, MAX_CHUNK_SIZE)));
+    this.#last = Buffer.allocUnsafeSlow(Math.max(size, Math.min(this.size + this.#firstSize, MAX_CHUNK_SIZE)));
     this.size += this.#last.length;
   }
 

@@ -1,0 +1,2 @@
+export { Chunks } from './chunks.ts';
+export { RowBlocks } from './row-blocks.ts';
