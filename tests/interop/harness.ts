@@ -128,6 +128,8 @@ export interface ThirdPartySoftware {
   readonly gcs: string;
   /** A Python that has pyarrow. */
   readonly pyarrow: string;
+  /** A Python with PyIceberg, DuckDB and chDB, the class path of Iceberg, and the `plugin.path` with its sink. */
+  readonly iceberg: { readonly python: string; readonly classPath: string; readonly pluginPath: string };
   /** The command-line client of Cruise Control. */
   readonly cccli: string;
   /** The program of Docker Compose. */
@@ -171,6 +173,11 @@ export async function requireThirdParty(t: SkippableTest, what: Software): Promi
       azurite: join(cache, 'azurite', 'node_modules', '.bin', 'azurite-blob'),
       cccli: join(cache, 'cccli', 'bin', 'cccli'),
       pyarrow: join(cache, 'pyarrow', 'bin', 'python'),
+      iceberg: {
+        python: join(cache, 'iceberg-python', 'bin', 'python'),
+        classPath: join(cache, 'iceberg-java', '*'),
+        pluginPath: join(cache, 'iceberg-plugins'),
+      },
       gcs: join(cache, 'gcs', 'bin', 'gcp-storage-emulator'),
       compose: join(cache, 'docker-compose', 'bin', 'docker-compose'),
       testcontainers: join(cache, 'testcontainers', '*'),

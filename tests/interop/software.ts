@@ -13,6 +13,7 @@ export const SOFTWARE = [
   'fish',
   'gcs',
   'go',
+  'iceberg',
   'kafka-3',
   'kcat',
   'kerberos',

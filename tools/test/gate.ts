@@ -28,7 +28,16 @@ export const SMOKE_TESTS = {
 export const SUITE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
   clients: ['client', 'connections', 'gateway', 'kafkajs', 'protocol', 'schema-registry', 'schemas', 'serde'],
   cluster: ['broker', 'log', 'metadata', 'raft'],
-  connect: ['connect', 'connect-mirror', 'connect-plugins', 'connect-postgres', 'connector', 'replicator'],
+  connect: [
+    'connect',
+    'connect-iceberg',
+    'data-files',
+    'connect-mirror',
+    'connect-plugins',
+    'connect-postgres',
+    'connector',
+    'replicator',
+  ],
   'jvm-tools': ['broker', 'config', 'coordinator'],
   monitoring: ['telemetry'],
   rebalancer: ['rebalancer'],

@@ -6,6 +6,7 @@
  * `npm run test:install`.
  */
 import assert from 'node:assert/strict';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describeResults, parseOptions, type Results, renderComparison, residentOf, selectByName } from '@skarab/bench';
@@ -17,6 +18,7 @@ import { requireKafkaJvm, startBrokerProcess } from '../../../harness/kafka-jvm/
 import { Postgres } from '../../../harness/postgres/postgres.ts';
 import { type S3Server, startS3Server } from '../../../harness/s3/s3-server.ts';
 import { requireThirdParty, runProgram, skarab } from '../../harness.ts';
+import { icebergCases } from './iceberg-cases.ts';
 import type { ConnectCase, Stage } from './measure.ts';
 import { mirrorCases } from './mirror-cases.ts';
 import { sinkCases } from './sink-cases.ts';
@@ -35,6 +37,7 @@ const systems = options.systems.filter((name) => name === 'skarab' || name === '
 const progress = new Progress(process.stderr);
 const demand = { skip: (reason?: string) => assert.fail(reason) };
 const [jvm, software] = [(await requireKafkaJvm(demand, 'previous'))!, (await requireThirdParty(demand, 'debezium'))!];
+const { iceberg } = (await requireThirdParty(demand, 'iceberg'))!;
 const jdbcSink = await runProgram(join(import.meta.dirname, 'install-jdbc-sink'), [], { timeoutMs: 600_000 });
 assert.equal(jdbcSink.code, 0, jdbcSink.stderr);
 
@@ -61,10 +64,10 @@ await stage.postgres.query('create publication everything for all tables');
 
 function startWorker(system: string): Promise<WorkerProcess> {
   const { 'offset.flush.interval.ms': _, ...properties } = workerProperties(bootstrapServers, system);
-  if (system === 'skarab') return startWorkerProcess(skarab, properties);
+  if (system === 'skarab') return startWorkerProcess(skarab, { ...properties, 'connector.allowed.paths': tmpdir() });
   return startWorkerProcess(
     jvm,
-    { ...properties, 'plugin.path': `${software.debezium},${jdbcSink.stdout.trim()}` },
+    { ...properties, 'plugin.path': `${software.debezium},${jdbcSink.stdout.trim()},${iceberg.pluginPath}` },
     JVM_FLAGS,
   );
 }
@@ -91,7 +94,7 @@ const startCase = {
 };
 let [runCount, warmUpMs] = [0, FIRST_WARM_UP_MS];
 for (const selected of selectByName(
-  [startCase, ...sourceCases, ...mirrorCases, ...sinkCases],
+  [startCase, ...sourceCases, ...mirrorCases, ...sinkCases, ...icebergCases],
   options.scenarios ?? ['*'],
 )) {
   const title = `${selected.name}: ${selected.about}`;

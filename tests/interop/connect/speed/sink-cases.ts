@@ -14,8 +14,11 @@ const FIELDS = [
   { field: 'note', type: 'string' },
 ];
 
-async function prepare({ kafka, admin, count }: Stage): Promise<void> {
-  if (!(await admin.ensureTopic({ name: TOPIC, partitions: 1 }))) return;
+async function prepare(stage: Stage): Promise<void> {
+  if (await stage.admin.ensureTopic({ name: TOPIC, partitions: 1 })) await produceRows(stage, TOPIC);
+}
+
+export async function produceRows({ kafka, count }: Stage, topic: string): Promise<void> {
   await using producer = kafka.producer();
   for (let id = 1; id <= count; id++) {
     const payload = {
@@ -28,7 +31,7 @@ async function prepare({ kafka, admin, count }: Stage): Promise<void> {
       note: 'n'.repeat(32),
     };
     const value = JSON.stringify({ schema: { type: 'struct', name: 'Order', fields: FIELDS }, payload });
-    if (!producer.write({ topic: TOPIC, value })) await producer.drained();
+    if (!producer.write({ topic, value })) await producer.drained();
   }
 }
 
