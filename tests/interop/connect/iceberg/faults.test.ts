@@ -178,7 +178,8 @@ test(`the tables equal PostgreSQL and the topic after faults, seed ${SEED}`, asy
   await step('a dropped table, which is reported and then refilled', async () => {
     const { rest } = workers[0];
     // The task fails if it needs a TOAST value of the dropped table first.
-    const isReported = async () => /may differ|has no row with its key/.test(JSON.stringify(await rest.call('GET', '/connectors/copy/status')));
+    const isReported = async () =>
+      /may differ|has no row with its key/.test(JSON.stringify(await rest.call('GET', '/connectors/copy/status')));
     assert.equal(await isReported(), false);
     await duringCommit(() => judges.java({ action: 'drop', table: COPY }));
     await change();
