@@ -104,8 +104,12 @@ test('Iceberg tables', async (t) => {
         const table = `${directory}/types/${codec}`;
         await assertValues(table);
         for (const [column, [, , , literals = []]] of Object.entries(COLUMNS))
-          for (const [index, literal] of literals.entries())
-            await assertRows(table, [{ id: index === 0 ? '-1' : '1' }], [column, '=', literal]);
+          for (const [index, literal] of literals.entries()) {
+            // DuckDB skips the month and the day -1, which the specification gives to the end of 1969.
+            const isMissed = String(literal).startsWith(BEFORE) && partitionBy.includes('month(seen)');
+            const readers = READERS.filter((reader) => !(isMissed && reader === 'DuckDB'));
+            await assertRows(table, [{ id: index === 0 ? '-1' : '1' }], [column, '=', literal], readers);
+          }
       },
     );
 
