@@ -29,7 +29,7 @@ test('a bundle contains private workspaces and the unpublished entries of librar
 test('no package makes npm install the SDK of an object store', () => {
   const all = Object.keys(PUBLISHED).flatMap((name) => Object.keys(dependenciesOf(name)));
   assert.deepEqual(
-    all.filter((name) => /aws|azure|google/.test(name)),
+    all.filter((name) => /aws|smithy|azure|google/.test(name)),
     [],
   );
 });

@@ -56,10 +56,13 @@ export const BUNDLED_DEPENDENCIES = ['jose'];
  */
 const STORE_SDKS = [
   '@aws-sdk/client-s3',
+  '@aws-sdk/credential-provider-node',
   '@aws-sdk/nested-clients',
   '@azure/identity',
   '@azure/storage-blob',
   '@googleapis/storage',
+  '@smithy/core',
+  '@smithy/signature-v4',
 ];
 
 /** Returns the packages that npm must install with a published package, and their versions. These include its peers. */
