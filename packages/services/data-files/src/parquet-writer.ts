@@ -3,7 +3,7 @@ import { brotliCompressSync, constants, gzipSync, zstdCompressSync } from 'node:
 import type { ColumnMetaData, SchemaElement, SchemaTree } from 'hyparquet';
 import { getSchemaPath } from 'hyparquet/src/schema.js';
 import { ByteWriter, ParquetWriter } from 'hyparquet-writer';
-import { rowsOf } from './row-blocks.ts';
+import { columnsOf } from './row-blocks.ts';
 
 export type { ColumnMetaData, SchemaElement };
 export type ParquetCodec = keyof typeof CODECS;
@@ -44,8 +44,7 @@ export class ParquetFileWriter {
   /** Encodes blocks of `RowBlocks` as one row group, and returns the next bytes of the file. */
   write(blocks: readonly Uint8Array[]): Uint8Array {
     const columns = this.#columns.map((): unknown[] => []);
-    for (const block of blocks)
-      for (const row of rowsOf(block)) for (let i = 0; i < columns.length; i++) columns[i]!.push(row[i]);
+    for (const block of blocks) for (const [index, values] of columnsOf(block).entries()) columns[index]!.push(...values);
     return this.writeColumns(columns);
   }
 

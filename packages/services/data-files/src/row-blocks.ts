@@ -1,6 +1,7 @@
 /**
  * Buffers rows in V8's serialization format. They then need a fraction of the memory, their size is known, and they do
- * not keep the records that they came from alive.
+ * not keep the records that they came from alive. A block holds columns, because V8 is much faster with a few dense
+ * arrays than with many short ones.
  */
 import { deserialize, serialize } from 'node:v8';
 
@@ -10,7 +11,9 @@ import { deserialize, serialize } from 'node:v8';
  */
 const [MAX_BLOCK_ROWS, MAX_BLOCK_SIZE] = [128, 1 << 17];
 
-export const rowsOf = (block: Uint8Array): unknown[][] => deserialize(block);
+export const columnsOf = (block: Uint8Array): unknown[][] => deserialize(block);
+
+const rowAt = (columns: readonly unknown[][], index: number): unknown[] => columns.map((column) => column[index]);
 
 export class RowBlocks {
   readonly #blocks: Uint8Array[] = [];
@@ -33,18 +36,23 @@ export class RowBlocks {
 
   at(address: number): unknown[] {
     const block = this.#blocks[Math.floor(address / MAX_BLOCK_ROWS)];
-    return (block === undefined ? this.#rows : rowsOf(block))[address % MAX_BLOCK_ROWS]!;
+    const index = address % MAX_BLOCK_ROWS;
+    return block === undefined ? this.#rows[index]! : rowAt(columnsOf(block), index);
   }
 
   *entries(): Generator<[address: number, row: unknown[]]> {
-    for (const [number, block] of this.seal().entries())
-      for (const [index, row] of rowsOf(block).entries()) yield [number * MAX_BLOCK_ROWS + index, row];
+    for (const [number, block] of this.seal().entries()) {
+      const columns = columnsOf(block);
+      for (const index of columns[0]!.keys()) yield [number * MAX_BLOCK_ROWS + index, rowAt(columns, index)];
+    }
   }
 
   /** Serializes the remaining rows, and returns all blocks. */
   seal(): Uint8Array[] {
     if (this.#rows.length === 0) return this.#blocks;
-    const block = serialize(this.#rows);
+    const columns = this.#rows[0]!.map((): unknown[] => []);
+    for (const row of this.#rows) for (let i = 0; i < columns.length; i++) columns[i]!.push(row[i]);
+    const block = serialize(columns);
     this.#blocks.push(block);
     this.#size += block.length;
     this.#rowSize = block.length / this.#rows.length;
