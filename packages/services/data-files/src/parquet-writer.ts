@@ -44,7 +44,8 @@ export class ParquetFileWriter {
   /** Encodes blocks of `RowBlocks` as one row group, and returns the next bytes of the file. */
   write(blocks: readonly Uint8Array[]): Uint8Array {
     const columns = this.#columns.map((): unknown[] => []);
-    for (const block of blocks) for (const [index, values] of columnsOf(block).entries()) columns[index]!.push(...values);
+    for (const block of blocks)
+      for (const [index, values] of columnsOf(block).entries()) columns[index]!.push(...values);
     return this.writeColumns(columns);
   }
 

@@ -59,7 +59,17 @@ export { finishInTurns, finishNow, type Steps } from './steps.ts';
 export { systemRandom } from './system-random.ts';
 export { mapSliced, TimeSlice } from './time-slice.ts';
 export { reasonInvalidTopicName } from './topic-name.ts';
-export { isUuid, METADATA_TOPIC_ID, randomUuid, type Uuid, uuidFromBytes, uuidToBytes, ZERO_UUID } from './uuid.ts';
+export {
+  hexUuid,
+  isUuid,
+  METADATA_TOPIC_ID,
+  randomHexUuid,
+  randomUuid,
+  type Uuid,
+  uuidFromBytes,
+  uuidToBytes,
+  ZERO_UUID,
+} from './uuid.ts';
 export { nextTurn, sleep, withDeadline } from './waiting.ts';
 export { withinCpuTime } from './within-cpu-time.ts';
 export { wrapWords } from './wrap-words.ts';

@@ -5,7 +5,7 @@
  * Source: org.apache.kafka.common.Uuid.
  */
 import { Buffer } from 'node:buffer';
-import type { RandomBytes } from './random.ts';
+import type { Random, RandomBytes } from './random.ts';
 
 export type Uuid = string;
 
@@ -32,10 +32,24 @@ export function isUuid(text: string): boolean {
 /** Returns a random version 4 UUID whose text does not begin with a dash, like Kafka's tools. */
 export function randomUuid(randomBytes: RandomBytes): Uuid {
   for (;;) {
-    const bytes = randomBytes(16);
-    bytes[6] = (bytes[6]! & 0x0f) | 0x40;
-    bytes[8] = (bytes[8]! & 0x3f) | 0x80;
-    const text = uuidFromBytes(bytes);
+    const text = uuidFromBytes(asVersion4(randomBytes(16)));
     if (!text.startsWith('-')) return text;
   }
+}
+
+/** Formats the first 16 bytes as other systems write a UUID: `01234567-89ab-cdef-0123-456789abcdef`. */
+export function hexUuid(bytes: Uint8Array): string {
+  const hex = Buffer.from(bytes.subarray(0, 16)).toString('hex');
+  return hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+}
+
+/** Returns a random version 4 UUID in the form of `hexUuid`. */
+export function randomHexUuid(random: Random): string {
+  return hexUuid(asVersion4(random.bytes(16)));
+}
+
+function asVersion4(bytes: Uint8Array): Uint8Array {
+  bytes[6] = (bytes[6]! & 0x0f) | 0x40;
+  bytes[8] = (bytes[8]! & 0x3f) | 0x80;
+  return bytes;
 }

@@ -7,8 +7,7 @@
  * | in the header `__key_schema_id` or `__value_schema_id` | 1, the GUID in 16 bytes; for Protobuf, the message indexes |
  */
 import { Buffer } from 'node:buffer';
-import { CorruptDataError } from '@skarab/base';
-import { uuidText } from './uuid-text.ts';
+import { CorruptDataError, hexUuid } from '@skarab/base';
 
 const ID = 0;
 const GUID = 1;
@@ -57,7 +56,7 @@ export function readSchemaTag(
   const size = buffer[0] === ID ? 4 : 16;
   if ((buffer[0] !== ID && buffer[0] !== GUID) || buffer.length <= size)
     throw new CorruptDataError('the bytes name no schema: they were not written with a schema registry');
-  const schema = buffer[0] === ID ? buffer.readUInt32BE(1) : uuidText(buffer.subarray(1, 17));
+  const schema = buffer[0] === ID ? buffer.readUInt32BE(1) : hexUuid(buffer.subarray(1, 17));
   const { indexes, end } = hasIndexes ? readIndexes(buffer, 1 + size) : { indexes: NO_INDEXES, end: 1 + size };
   return { schema, indexes, payloadAt: header == null ? end : 0 };
 }

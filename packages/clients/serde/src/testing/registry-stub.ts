@@ -3,8 +3,8 @@
  * parse.
  */
 import { createHash } from 'node:crypto';
+import { hexUuid } from '@skarab/base';
 import { collectReferences, ProtobufSchema, parseSchema, SchemaError } from '@skarab/schemas';
-import { uuidText } from '../core/uuid-text.ts';
 import type { Fetch } from '../registry/registry-http.ts';
 import type { RegisteredSchema, SchemaDefinition } from '../registry/schema-registry.ts';
 
@@ -81,7 +81,7 @@ export class RegistryStub {
     const hash = createHash('md5')
       .update(JSON.stringify([schemaType, schema, references]))
       .digest();
-    const guid = uuidText(hash);
+    const guid = hexUuid(hash);
     const known = this.#schemas.find((registered) => registered.guid === guid);
     if (known !== undefined) return known;
     const registered = { id: this.#schemas.length + 1, guid, schemaType, schema, references };

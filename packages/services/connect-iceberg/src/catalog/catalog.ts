@@ -36,10 +36,3 @@ export function catalogProperties({ properties }: Context): Properties {
   const entries = Object.entries(withoutPrefix(properties, 'iceberg.catalog.'));
   return Object.fromEntries(entries.map(([name, value]) => [name, value.trim()]).filter(([, value]) => value !== ''));
 }
-
-/** Returns a random UUID of version 4. */
-export function newUuid({ random }: Context): string {
-  return Buffer.from(random.bytes(15))
-    .toString('hex')
-    .replace(/(.{8})(.{4})(.{3})(.{3})/, '$1-$2-4$3-8$4-');
-}

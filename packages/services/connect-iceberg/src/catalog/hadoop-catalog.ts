@@ -7,6 +7,7 @@
  * deleted in ascending order, and a commit counts only if its base still exists afterwards.
  */
 import { Buffer } from 'node:buffer';
+import { randomHexUuid } from '@skarab/base';
 import { PermanentError, parseJson, RetriableError, readSettings, stringifyJson } from '@skarab/connector';
 import { ObjectStoreError } from '@skarab/object-store';
 import { canonicalOf, joinLocation, parseLocation } from '../core/location.ts';
@@ -21,7 +22,7 @@ import {
 import { tableProperties } from '../core/table-properties.ts';
 import { Storage, type Stores } from '../files/storage.ts';
 import type { Context } from '../iceberg-settings.ts';
-import { type Catalog, catalogProperties, type LoadedTable, newUuid } from './catalog.ts';
+import { type Catalog, catalogProperties, type LoadedTable } from './catalog.ts';
 
 interface VersionedTable extends LoadedTable {
   readonly version: number;
@@ -78,7 +79,12 @@ export class HadoopCatalog implements Catalog<VersionedTable> {
 
   async create(name: string, definition: TableDefinition): Promise<void> {
     const location = this.#locationOf(name);
-    const metadata = createMetadata(definition, newUuid(this.#context), location, this.#context.clock.nowMs());
+    const metadata = createMetadata(
+      definition,
+      randomHexUuid(this.#context.random),
+      location,
+      this.#context.clock.nowMs(),
+    );
     await this.check();
     await this.#createFile(this.#fileOf(name, 1), stringifyJson(metadata));
   }

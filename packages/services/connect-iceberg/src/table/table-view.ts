@@ -1,7 +1,7 @@
 /** One version of a table, with access to its files. */
-import { getOrInsert } from '@skarab/base';
+import { getOrInsert, randomHexUuid } from '@skarab/base';
 import { type Properties, readSettings } from '@skarab/connector';
-import { type LoadedTable, newUuid } from '../catalog/catalog.ts';
+import type { LoadedTable } from '../catalog/catalog.ts';
 import { joinLocation } from '../core/location.ts';
 import { ManifestLayout } from '../core/manifest-schemas.ts';
 import { headOf, type Snapshot, type TableMetadata } from '../core/metadata.ts';
@@ -43,7 +43,7 @@ export class TableView {
 
   /** No value of a record is ever part of a path. */
   newLocation(kind: 'data' | 'metadata', suffix: string, prefix = ''): string {
-    return joinLocation(this.directoryOf(kind), prefix + newUuid(this.context) + suffix);
+    return joinLocation(this.directoryOf(kind), prefix + randomHexUuid(this.context.random) + suffix);
   }
 
   manifestLayout(specId: number): ManifestLayout {

@@ -2,6 +2,8 @@
  * Starts a source task. It validates the stored offset against the slot and prepares the database before it opens the
  * stream.
  */
+
+import { randomHexUuid } from '@skarab/base';
 import { PermanentError, RetriableError, type SourceItem, type SourceTask, sleep } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { quoteIdentifier } from '../connection/sql.ts';
@@ -42,12 +44,7 @@ const DROP_TIMEOUT_MS = 10_000;
 export async function startTask(context: TaskDependencies['context']): Promise<SourceTask> {
   const { settings } = context;
   const capture = createCaptureConfig(context);
-  const records = new RecordFactory(
-    settings,
-    Buffer.from(context.random.bytes(16))
-      .toString('hex')
-      .replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
-  );
+  const records = new RecordFactory(settings, randomHexUuid(context.random));
   const [stored] = await context.storedOffsets([records.partition]);
   const offset = stored && readOffset(stored);
   const closing = new AbortController();

@@ -6,6 +6,7 @@ import {
   KafkaError,
   type Logger,
   type Random,
+  randomHexUuid,
   silentLogger,
   sleep,
   systemClock,
@@ -236,8 +237,7 @@ export class Rebalancer implements AsyncDisposable {
 
   /** Returns a random UUID. */
   newId(): string {
-    const hex = Buffer.from(this.#context.random.bytes(16)).toString('hex');
-    return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-');
+    return randomHexUuid(this.#context.random);
   }
 
   /**

@@ -1,5 +1,5 @@
 /** The rules for creating, changing and deleting associations. */
-import { crypto } from '@skarab/base';
+import { crypto, hexUuid } from '@skarab/base';
 import type { Association, Lifecycle } from './association-table.ts';
 import { subjectPurges } from './deletion.ts';
 import { contextOf } from './qualified-subject.ts';
@@ -30,9 +30,7 @@ export function newAssociation(resource: Resource, requested: AssociationSetting
   const frozen = requested.frozen ?? (hasSchema && isCreate);
   const own = defaultSubject({ ...resource, associationType });
   const { subject = own } = requested;
-  const guid = crypto()
-    .hash('sha256', JSON.stringify([resource, associationType, subject]), 'hex')
-    .replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
+  const guid = hexUuid(crypto().hash('sha256', JSON.stringify([resource, associationType, subject]), 'buffer'));
   const association = { ...resource, associationType, subject, guid, lifecycle, frozen };
   if (lifecycle === 'WEAK') checkWeak(association, hasSchema, requested.subject !== undefined);
 

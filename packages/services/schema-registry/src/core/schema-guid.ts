@@ -5,7 +5,7 @@
  * Source: the entities Schema, Metadata, Rule and RuleSet of Confluent's Java client, which has the Apache licence.
  */
 import { Buffer } from 'node:buffer';
-import { crypto } from '@skarab/base';
+import { crypto, hexUuid } from '@skarab/base';
 import { canonicalMetadata, canonicalRules, isSameContract } from './data-contract.ts';
 import { type Metadata, RULE_LISTS, type Rule, type RuleSet, type SchemaContent } from './registry-record.ts';
 
@@ -24,9 +24,7 @@ export function computeGuid({ schema, references, metadata, ruleSet }: SchemaCon
     ...(ruleSet === undefined ? [] : [PRESENT, ...ruleSetParts(ruleSet)]),
   ];
   const whole = parts.length === 0 ? schema : Buffer.concat([schema, ...parts].map((part) => Buffer.from(part ?? '')));
-  return crypto()
-    .hash('md5', whole, 'hex')
-    .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+  return hexUuid(crypto().hash('md5', whole, 'buffer'));
 }
 
 export function isSameContent(one: SchemaContent, other: SchemaContent): boolean {

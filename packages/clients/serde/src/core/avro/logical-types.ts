@@ -9,9 +9,8 @@
  * | others | as their Avro type, for example microseconds as numbers |
  */
 import { Buffer } from 'node:buffer';
-import { addDecodedSize } from '@skarab/base';
+import { addDecodedSize, hexUuid } from '@skarab/base';
 import { type AvroType, decimalDigitsOf, logicalNameOf } from '@skarab/schemas';
-import { uuidText } from '../uuid-text.ts';
 
 /**
  * Converts between the JavaScript values of a logical type, such as `Date`, and the values of its underlying Avro type.
@@ -60,7 +59,7 @@ const uuid: LogicalType = {
     type.type === 'fixed' && typeof value === 'string' && UUID.test(value)
       ? Buffer.from(value.replaceAll('-', ''), 'hex')
       : value,
-  fromAvro: (value) => (typeof value === 'string' ? value : uuidText(value as Buffer)),
+  fromAvro: (value) => (typeof value === 'string' ? value : hexUuid(value as Buffer)),
 };
 
 /** Decimals as strings. Avro stores the unscaled number in two's complement, with the most significant byte first. */

@@ -1,5 +1,6 @@
 /** The decoders that a user can choose instead of the console's guess. */
 import type { Buffer } from 'node:buffer';
+import { hexUuid } from '@skarab/base';
 import type { ProtoFiles } from '@skarab/serde';
 import type { Decoder, DecoderChoice, Field } from '../../api/records.ts';
 import { guessField, MAX_DECODED_SIZE } from '../fields.ts';
@@ -33,7 +34,7 @@ export const DECODERS: Readonly<Record<Decoder, Decode>> = {
   int64: sized(8, (bytes) => String(bytes.readBigInt64BE())),
   float: sized(4, (bytes) => floatText(bytes.readFloatBE())),
   double: sized(8, (bytes) => String(bytes.readDoubleBE())),
-  uuid: sized(16, (bytes) => bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')),
+  uuid: sized(16, hexUuid),
   protobuf: bounded(protobufToJson),
   msgpack: bounded(messagePackToJson),
 };
