@@ -1,15 +1,11 @@
 /** The settings of the HTTP sink. Their names and defaults are those of Aiven's connector. */
-import { tlsSettings } from '@skarab/connect-plugins/http';
+import { tlsSettings, urlProblem } from '@skarab/connect-plugins/http';
 import { type ConnectorContext, type Problem, type SettingsOf, setting } from '@skarab/connector';
 
 const HEADER = /^[\w!#$%&'*+.^`|~-]+:[\t -~]+$/;
 /** Headers that `http.headers.additional` must not set, because another setting or the sink itself sets them. */
 const RESERVED = /^(?:authorization|content-type|content-length|transfer-encoding|host|connection):/i;
 
-const urlProblem = (url: string): string | undefined =>
-  /^https?:$/.test(URL.parse(url)?.protocol ?? '')
-    ? undefined
-    : 'It must be a URL that begins with http:// or https://';
 const headerValueProblem = (text: string): string | undefined =>
   /^[\t -~]+$/.test(text) ? undefined : 'It must be printable ASCII, and not empty';
 

@@ -1,9 +1,6 @@
 /** The settings of the Iceberg sink. They have the same names as in Apache Iceberg's sink. */
-import { tlsSettings } from '@skarab/connect-plugins/http';
+import { tlsSettings, urlProblem } from '@skarab/connect-plugins/http';
 import { type ConnectorContext, setting } from '@skarab/connector';
-
-const isUrl = (url: string): string | undefined =>
-  /^https?:\/\//.test(url) && URL.canParse(url) ? undefined : 'must be an http or https URL';
 
 const tables = { group: 'Tables', default: null } as const;
 const off = { ...tables, default: false } as const;
@@ -84,7 +81,7 @@ const own = {
     ['org.apache.iceberg.rest.RESTCatalog', 'org.apache.iceberg.hadoop.HadoopCatalog'],
     catalog,
   ),
-  'iceberg.catalog.uri': setting.string('The URL of the REST catalog.', { ...catalog, check: isUrl }),
+  'iceberg.catalog.uri': setting.string('The URL of the REST catalog.', { ...catalog, check: urlProblem }),
   'iceberg.catalog.warehouse': setting.string(
     "For hadoop, an existing directory or s3://BUCKET/PREFIX; by default, warehouse in the worker's connector.data.dir. For rest, the name that the server expects.",
     catalog,
@@ -102,7 +99,7 @@ const own = {
     "The token endpoint. By default, it is the catalog's /v1/oauth/tokens.",
     {
       ...catalog,
-      check: isUrl,
+      check: urlProblem,
     },
   ),
   'iceberg.catalog.scope': setting.string('The OAuth scope.', { ...catalog, default: 'catalog' }),
@@ -133,7 +130,7 @@ const own = {
   'iceberg.catalog.rest.session-token': setting.password('The session token for SigV4.', catalog),
 
   'iceberg.catalog.client.region': setting.string('The region of the bucket. By default, AWS_REGION applies.', s3),
-  'iceberg.catalog.s3.endpoint': setting.string('The URL of a server other than AWS.', { ...s3, check: isUrl }),
+  'iceberg.catalog.s3.endpoint': setting.string('The URL of a server other than AWS.', { ...s3, check: urlProblem }),
   'iceberg.catalog.s3.path-style-access': setting.boolean('Whether URLs name the bucket in their path.', {
     ...s3,
     default: false,

@@ -1,4 +1,6 @@
 /** The settings of the S3 sink. They have the same names as in Confluent's S3 sink. */
+
+import { urlProblem } from '@skarab/connect-plugins/http';
 import { type Problem, type SettingsOf, setting } from '@skarab/connector';
 
 const FORMATS = [
@@ -42,9 +44,6 @@ export const partitionerNameOf = (name: string): PartitionerName =>
 /** Returns `Wallclock`, `Record` or `RecordField`. */
 export const extractorNameOf = (name: string): string => name.replace(/^.*\$|TimestampExtractor$/g, '');
 
-const checkUrl = (url: string): string | undefined =>
-  /^https?:\/\//.test(url) && URL.canParse(url) ? undefined : 'must be an http or https URL';
-
 const store = { group: 'Bucket' };
 const files = { group: 'Files' };
 const names = { group: 'Names of objects' };
@@ -58,7 +57,7 @@ export const s3Settings = {
   'store.url': setting.string('The URL of a server other than AWS.', {
     ...store,
     default: null,
-    check: checkUrl,
+    check: urlProblem,
   }),
   's3.path.style.access.enabled': setting.boolean(
     'Whether URLs name the bucket in their path instead of their host name.',
@@ -97,7 +96,7 @@ export const s3Settings = {
     {
       ...store,
       default: null,
-      check: checkUrl,
+      check: urlProblem,
     },
   ),
   's3.proxy.url': setting.string(
@@ -105,7 +104,7 @@ export const s3Settings = {
     {
       ...store,
       default: '',
-      check: (url) => (url === '' ? undefined : checkUrl(url)),
+      check: (url) => (url === '' ? undefined : urlProblem(url)),
     },
   ),
   's3.proxy.user': setting.string('The user for the proxy.', { ...store, default: '' }),
