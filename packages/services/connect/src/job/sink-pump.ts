@@ -29,7 +29,8 @@ interface Converted {
   readonly next: LogPosition;
 }
 
-const knownId = (topicId: string | undefined): string | undefined => (topicId === ZERO_UUID ? undefined : topicId);
+export const knownId = (topicId: string | undefined): string | undefined =>
+  topicId === ZERO_UUID ? undefined : topicId;
 
 interface SinkDependencies {
   readonly scope: JobScope;
@@ -130,6 +131,10 @@ export class SinkPump {
       if (await this.#flush(this.#progress.positions(), false)) this.#rewinds = 0;
       else await this.#rewind();
     });
+  }
+
+  rewind(): Promise<void> {
+    return this.#call(() => this.#rewind());
   }
 
   async finish(): Promise<void> {

@@ -1,5 +1,6 @@
 /** Sets up a sink task with its converters, its dead letter queue and its consumer. `SinkPump` moves the records. */
-import type { ConsumerRecord } from '@skarab/client';
+import type { KafkaError } from '@skarab/base';
+import type { Admin, ConsumerRecord } from '@skarab/client';
 import {
   JavaPattern,
   type PartitionOffset,
@@ -7,6 +8,7 @@ import {
   readSettings,
   type SinkConnector,
   type SinkRecord,
+  type TopicPartition,
 } from '@skarab/connector';
 import { clientProperties } from '../core/client-properties.ts';
 import { sinkConfig } from '../core/connector-config.ts';
@@ -16,7 +18,7 @@ import { DeadLetterQueue } from './dead-letter-queue.ts';
 import type { JobScope } from './job-scope.ts';
 import { RecordErrors } from './record-errors.ts';
 import { RecordStages, type Stage } from './record-stages.ts';
-import { SinkPump } from './sink-pump.ts';
+import { knownId, SinkPump } from './sink-pump.ts';
 
 /**
  * Use the classic group protocol, because it is the JVM's default, and JVM and Skarab tasks may share a consumer group.
@@ -97,12 +99,15 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
   const reject = ({ origin }: SinkRecord, error: unknown): void => errors.handleFailure(origin, put, error);
   scope.signal.throwIfAborted();
 
+  let pump: SinkPump | undefined;
   const task = await scope.start(() =>
     plugin.start({
       ...context,
       taskId: job.task,
       reject,
       requestCommit: timer.request,
+      requestRewind: () => void pump?.rewind(),
+      logStart: (partition) => findLogStart(admin, partition, scope.signal),
       flushDeadLetters: async () => deadLetterQueue?.flush(),
       clusterId: async () => (await admin.describeCluster({ signal: scope.signal })).clusterId,
       committedOffsets: async (partitions) => {
@@ -123,13 +128,24 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
   scope.flushesOnStop = true;
 
   const topics = settings.topics.length > 0 ? settings.topics : topicMatcher(settings['topics.regex']);
-  const pump = new SinkPump({ scope, task, decode, deadLetterQueue }, (events) =>
+  pump = new SinkPump({ scope, task, decode, deadLetterQueue }, (events) =>
     kafka.consumer({ ...events, topics, autoCommit: false, signal: scope.signal }),
   );
   if (job.task === 0) void watchTopics(scope, admin, topics);
   scope.link.onStarted();
   await Promise.all([pump.run().catch(scope.fail), timer.run(worker.settings.commitIntervalMs, () => pump.commit())]);
   await pump.finish();
+}
+
+async function findLogStart(admin: Admin, { topic, partition }: TopicPartition, signal: AbortSignal) {
+  try {
+    const { topicId } = await admin.describeTopics(topic, { signal });
+    const [earliest] = await admin.listOffsets([{ topic, partition, at: 'earliest' }], { signal });
+    return { topic, partition, offset: earliest!.offset, topicId: knownId(topicId) };
+  } catch (error) {
+    if ((error as KafkaError).code === 'UNKNOWN_TOPIC_OR_PARTITION') return undefined;
+    throw error;
+  }
 }
 
 function topicMatcher(text: string): (topic: string) => boolean {

@@ -19,6 +19,11 @@ export interface SinkTaskContext<Table extends PluginSettings> extends Connector
    */
   requestCommit(): void;
   /**
+   * Asks the worker to revoke and reassign all partitions without a flush, so that `onAssigned` can choose their
+   * offsets again. By default, the records since the last commit are redelivered. It may be called at any time.
+   */
+  requestRewind(): void;
+  /**
    * Resolves when the dead letter queue has all rejected records. A task that stores offsets in the external system
    * must await it first, or a crash could lose a dead letter.
    */
@@ -30,6 +35,8 @@ export interface SinkTaskContext<Table extends PluginSettings> extends Connector
    * has committed has a leader epoch, and one that a tool has set has none.
    */
   committedOffsets(partitions: readonly TopicPartition[]): Promise<LogPosition[]>;
+  /** Resolves with a partition's earliest offset and its topic ID, or with undefined if the topic does not exist. */
+  logStart(partition: TopicPartition): Promise<LogPosition | undefined>;
   /** Resolves with the number of a topic's partitions, including those of other tasks. */
   partitionCount(topic: string): Promise<number>;
 }

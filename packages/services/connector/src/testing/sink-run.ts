@@ -29,6 +29,8 @@ export class SinkRun implements AsyncDisposable {
   readonly stalls: ReportedStalls = new Map();
   /** Whether the task has requested a commit since the last `flush`. */
   wantsCommit = false;
+  /** Whether the task has requested a rewind since the last `revoke`. */
+  wantsRewind = false;
   readonly #stop = new AbortController();
   readonly #positions = new Map<string, PartitionOffset>();
   #task!: SinkTask;
@@ -47,6 +49,7 @@ export class SinkRun implements AsyncDisposable {
     properties: Properties,
     options: KitOptions & {
       /** The number of partitions of each topic. Default: 1. */ readonly partitionCount?: number;
+      /** The earliest offset of each partition. Default: 0. */ readonly logStartOffset?: number;
       /** The offsets of the consumer group. Default: none. */ readonly committed?: readonly LogPosition[];
     } = {},
   ): Promise<SinkRun> {
@@ -58,10 +61,14 @@ export class SinkRun implements AsyncDisposable {
       clusterId: async () => 'test',
       committedOffsets: async (partitions) =>
         options.committed?.filter((one) => partitions.map(keyOf).includes(keyOf(one))) ?? [],
+      logStart: async ({ topic, partition }) => ({ topic, partition, offset: options.logStartOffset ?? 0 }),
       partitionCount: async () => options.partitionCount ?? 1,
       reject: (record, error) => {
         if (properties['errors.tolerance'] !== 'all') throw error;
         run.rejected.push({ record, error });
+      },
+      requestRewind: () => {
+        run.wantsRewind = true;
       },
       requestCommit: () => {
         run.wantsCommit = true;
@@ -114,6 +121,7 @@ export class SinkRun implements AsyncDisposable {
   async revoke(): Promise<void> {
     const partitions = [...this.#positions.values()].map(({ topic, partition }) => ({ topic, partition }));
     this.#positions.clear();
+    this.wantsRewind = false;
     await this.#task.onRevoked?.(partitions);
   }
 
