@@ -4,7 +4,7 @@ import type { ConfigProvider } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
 import { ConnectError } from '../core/connect-error.ts';
 import { pluginUses, type WorkerProfile } from '../core/connector-config.ts';
-import { connectorJob, isTask, type Job } from '../core/job.ts';
+import { connectorJob, type Job } from '../core/job.ts';
 import { LiteralSecrets } from '../core/literal-secrets.ts';
 import { type CatalogueEntry, CONNECTOR_TYPES, isFileConnector } from '../core/plugin-catalogue.ts';
 import { addPasswords, resolvePlaceholders } from '../core/secrets.ts';
@@ -88,7 +88,7 @@ export class PluginHosts {
       ...stages.map(({ className, type }) => plugins.find(className, [type])),
     ];
     const modules = [...new Set(entries.flatMap((entry) => entry?.module ?? []))];
-    return modules.length === 0 && !(isTask(spec.job) && this.#needsThread(entries))
+    return modules.length === 0 && !(usesStages && this.#needsThread(entries))
       ? new LocalHost(spec, this.workerContext, link)
       : new ThreadHost(spec, this.workerContext, modules, link);
   }
