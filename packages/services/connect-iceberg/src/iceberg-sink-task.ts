@@ -19,11 +19,12 @@ import { type Catalog, isTransient } from './catalog/catalog.ts';
 import { type Change, readAppend, readUpsert } from './core/changes.ts';
 import { sumOf } from './core/manifest.ts';
 import { partitionKey } from './core/offsets.ts';
-import { Receipts } from './core/receipts.ts';
-import { createRouter, isTableName, withTopic } from './core/routing.ts';
+import { canRouteTo, createRouter, isTableName, withTopic } from './core/routing.ts';
+import { describeReset, gapWarning, REJECTED, resetWarning } from './core/warnings.ts';
 import { Maintenance } from './maintenance/maintenance.ts';
 import { routingOf, upserts } from './sink-config.ts';
 import { ObsoleteError, Table } from './table/table.ts';
+import { Assignment } from './write/assignment.ts';
 import { type SinkDependencies, TableSink } from './write/table-sink.ts';
 import type { TaskContext } from './write/task-context.ts';
 
@@ -31,12 +32,6 @@ import type { TaskContext } from './write/task-context.ts';
 const [MAX_TABLES, MAX_BATCH_FILES] = [1000, 5000];
 /** The commit interval after a failed commit. */
 const RETRY_MS = 5000;
-
-const RESETS = {
-  recreated: 'was deleted and created again',
-  truncated: 'has lost records that the sink had read',
-  'out-of-range': 'no longer had the next record, probably because of its retention',
-};
 
 export class IcebergSinkTask implements SinkTask {
   readonly #context: TaskContext;
@@ -46,8 +41,7 @@ export class IcebergSinkTask implements SinkTask {
   readonly #dependencies: SinkDependencies;
   readonly #maintenance: Maintenance;
   readonly #sinks = new Map<string, TableSink>();
-  /** The assigned partitions, by `partitionKey`. */
-  readonly #assigned = new Map<string, Receipts>();
+  readonly #assignment: Assignment;
   /** A retry of `put` must not reject these records again. */
   readonly #rejected = new WeakSet<SinkRecord>();
   readonly #counts = { commits: 0, records: 0, skipped: 0 };
@@ -63,17 +57,23 @@ export class IcebergSinkTask implements SinkTask {
     this.#catalog = catalog;
     this.#route = createRouter(routing);
     this.#read = upserts(context) ? (record) => readUpsert(record, cdcField, routing.routeField) : readAppend;
+    this.#assignment = new Assignment({
+      context,
+      clusterId,
+      tableOf: (name) => (canRouteTo(routing, name) ? this.#sinkOf(name).table : undefined),
+      onGap: ({ name }, start) => this.#sinkOf(name).warn(gapWarning(start)),
+    });
     this.#maintenance = new Maintenance(context, {
       tables: () => Array.from(this.#sinks.values(), ({ table }) => table),
-      owns: (partition) => this.#assigned.has(partitionKey(partition)),
-      onChecked: () => this.#reportWarnings(),
+      owns: (partition) => this.#assignment.receiptsOf(partition) !== undefined,
+      onChecked: () => this.#onChecked(),
     });
     this.#dependencies = {
       context,
       clusterId,
-      receiptsOf: (partition) => this.#assigned.get(partitionKey(partition)),
+      assignment: this.#assignment,
       onSkipped: (reason) => this.#skip(reason),
-      onDropped: (error) => this.#drop(error as Error),
+      onDropped: (error) => this.#drop(error),
       onCommitted: (table, recordCount, hasNewColumns) => {
         this.#counts.commits++;
         this.#counts.records += recordCount;
@@ -97,13 +97,12 @@ export class IcebergSinkTask implements SinkTask {
     );
   }
 
-  async onAssigned(partitions: readonly TopicPartition[]): Promise<void> {
-    for (const partition of partitions) this.#assigned.set(partitionKey(partition), new Receipts());
-    for (const one of await this.#context.committedOffsets(partitions))
-      this.#assigned.set(partitionKey(one), new Receipts(one.metadata));
+  async onAssigned(partitions: readonly TopicPartition[]): Promise<LogPosition[]> {
+    const seeks = await this.#assignment.add(partitions);
     // A table needs maintenance, and may have warnings, even if no record arrives.
     for (const { topic } of partitions) for (const name of this.#likelyTables(topic)) this.#sinkOf(name);
     this.#maintenance.wake();
+    return seeks;
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
@@ -119,29 +118,31 @@ export class IcebergSinkTask implements SinkTask {
   async flush(offsets: readonly LogPosition[], isLast: boolean): Promise<LogPosition[]> {
     if (this.#dropCause !== undefined) throw new RetriableError(this.#dropCause.message);
     if (isLast || this.#due?.isReached) await this.#commit();
+    for (const sink of this.#sinks.values()) await sink.storeWarnings();
+    this.#reportWarnings();
+
     const moved = [...this.#sinks.values()].flatMap(({ batch }) => [...(batch?.moved.values() ?? [])]);
     const pending = new Set(moved.map(({ position }) => partitionKey(position)));
     return offsets
       .filter((one) => !pending.has(partitionKey(one)))
-      .map((one) => ({ ...one, metadata: this.#assigned.get(partitionKey(one))?.encode() }));
+      .map((one) => ({ ...one, metadata: this.#assignment.receiptsOf(one)?.encode() }));
   }
 
   /** A batch may keep the records of a lost partition, because its commit fails if the next owner was faster. */
   onRevoked(partitions: readonly TopicPartition[]): void {
-    for (const partition of partitions) this.#assigned.delete(partitionKey(partition));
-    if (this.#assigned.size > 0) return;
+    this.#assignment.remove(partitions);
+    if (!this.#assignment.isEmpty) return;
     this.#clear();
     this.#dropCause = undefined;
   }
 
   onReset(reset: PositionReset): void {
-    const text = `${partitionKey(reset)} ${RESETS[reset.reason]}.`;
-    this.#context.logger.warn({ offset: reset.offset }, text);
+    this.#context.logger.warn({ offset: reset.offset }, describeReset(reset));
     if (reset.reason === 'recreated' && !upserts(this.#context)) return;
     const likely = this.#likelyTables(reset.topic);
     for (const [name, sink] of this.#sinks)
       if (likely.includes(name) || sink.partitions.some(({ topic }) => topic === reset.topic))
-        sink.warn(reset.reason, text);
+        sink.warn(resetWarning(reset));
     this.#reportWarnings();
   }
 
@@ -180,8 +181,7 @@ export class IcebergSinkTask implements SinkTask {
           if (adding !== undefined) await adding;
         } catch (error) {
           this.#reject(record, error instanceof DataError ? new DataError(`${name}: ${error.message}`) : error);
-          if (change!.isCdc)
-            this.#sinkOf(name).warn('rejected', 'It lacks a change that was rejected; see the log or the DLQ.');
+          if (change!.isCdc) this.#sinkOf(name).warn(REJECTED);
         }
       }
       if (index % 256 !== 255) continue;
@@ -216,7 +216,6 @@ export class IcebergSinkTask implements SinkTask {
     this.#clear();
     this.#isRetrying = false;
     this.#context.reportStall('commit', undefined);
-    this.#reportWarnings();
   }
 
   #drop(error: Error): void {
@@ -232,6 +231,11 @@ export class IcebergSinkTask implements SinkTask {
     for (const sink of this.#sinks.values()) sink.batch = undefined;
     this.#due?.timer.cancel();
     this.#due = undefined;
+  }
+
+  #onChecked(): void {
+    if (this.#sinks.values().some(({ table }) => this.#assignment.needsRefill(table))) this.#context.requestRewind();
+    this.#reportWarnings();
   }
 
   #reportWarnings(): void {

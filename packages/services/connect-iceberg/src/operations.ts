@@ -13,7 +13,7 @@ import { alterPositions, encodeOffsets, readOffsets } from './core/offsets.ts';
 import { isTableName, TOPIC, withTopic } from './core/routing.ts';
 import { createFinder } from './core/row-converter.ts';
 import { findKey } from './core/table-layout.ts';
-import { WARNING } from './core/table-properties.ts';
+import { WARNING } from './core/warnings.ts';
 import { type OpenStore, Stores } from './files/storage.ts';
 import type { Context } from './iceberg-settings.ts';
 import { IcebergSinkTask } from './iceberg-sink-task.ts';
@@ -104,9 +104,8 @@ async function alterTable(
   const property = table.offsetsProperty;
   if (known === undefined || alterPositions(readOffsets(known, property), changes) === undefined) return;
 
-  await table.commit(known['table-uuid'], [], async ({ metadata, nextSequenceNumber }) => {
-    const stored = readOffsets(metadata, property);
-    const offsets = encodeOffsets(alterPositions(stored, changes) ?? stored, [], nextSequenceNumber);
+  await table.commit(known['table-uuid'], [], async ({ metadata, offsets: stored, nextSequenceNumber, head }) => {
+    const offsets = encodeOffsets(alterPositions(stored, changes) ?? stored, [], nextSequenceNumber, head);
     const removals = Object.keys(metadata.properties).filter((name) => name.startsWith(WARNING));
     const updates = [
       { action: 'set-properties', updates: { [property]: offsets } },

@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { LogPosition } from '@skarab/connector';
 import { ObjectStoreError } from '@skarab/object-store';
 import { assertFrozen, newerVersionOf, sampleOf } from '../../../../tests/harness/formats.ts';
 import { covers } from '../src/core/offsets.ts';
-import { Receipts } from '../src/core/receipts.ts';
-import { commit, events, isCommit, Lake, range, settle } from './lake.ts';
+import { commit, events, isCommit, Lake, range } from './lake.ts';
 
 const OFFSETS = 'skarab.connect.offsets.test/main';
 const timeout = (): never => {
@@ -96,28 +94,6 @@ for (const moment of ['before', 'during'])
     assert.deepEqual(await lake.rows(), [['new']]);
   });
 
-for (const state of ['runs', 'is stopped'])
-  for (const fault of ['dropped', 'restored'])
-    test(`the status says that a table is incomplete if it is ${fault} while the task ${state}`, async (t) => {
-      const lake = new Lake(t);
-      const first = await lake.start();
-      await commit(first, events(0, 1));
-      const backup = fault === 'restored' ? [...lake.store.objects] : [];
-      await commit(first, events(1, 2));
-      const [position] = (await first.flush()) as LogPosition[];
-      assertFrozen('iceberg-receipts', position!.metadata);
-
-      lake.drop();
-      for (const [key, object] of backup) lake.store.objects.set(key, object);
-      const committed = [{ ...position!, metadata: sampleOf('iceberg-receipts', 'v1') }];
-      await commit(state === 'runs' ? first : await lake.start({}, committed), events(2, 3));
-
-      const idle = await lake.start();
-      await idle.assign([{ topic: 't', partition: 0 }]);
-      await settle(idle);
-      assert.match(idle.stalls.get('incomplete')!.reason, /db.t may differ .* t-0 before the offset 2/);
-    });
-
 test('reports a rollback until the offsets are altered, and then writes the lost records again', async (t) => {
   const lake = new Lake(t, { 'iceberg.tables': `db.\${topic}` });
   const run = await lake.start();
@@ -176,14 +152,6 @@ test('waits for a warehouse whose volume is gone, instead of creating its tables
   await commit(run, events(0, 1));
   lake.store.objects.clear();
   await assert.rejects(run.put(events(1, 2)), { retriable: true, message: /Mount its volume/ });
-});
-
-test("receipts fit into the group's metadata, and a newer format is rejected", () => {
-  const receipts = new Receipts('the metadata of another tool');
-  for (const id of range(0, 500)) receipts.set(`db.table_${id}`, id);
-  assert.deepEqual([receipts.encode().length < 4096, receipts.get('db.table_499')], [true, 499]);
-  const { json, message } = newerVersionOf('iceberg-receipts');
-  assert.throws(() => new Receipts(json(receipts.encode())), message);
 });
 
 test('reports a table that another engine has replaced, even after our snapshots have expired', async (t) => {

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { type Clock, foregroundClock, nextTurn, seededRandom } from '@skarab/base';
 import {
-  type LogPosition,
   type Properties,
   pluginContext,
   type Schema,
@@ -12,7 +11,6 @@ import {
   type TestRecord,
   validateConnector,
 } from '@skarab/connector';
-import type { ObjectStore } from '@skarab/object-store';
 import { MemoryObjectStore } from '@skarab/object-store/testing';
 import { HadoopCatalog } from '../src/catalog/hadoop-catalog.ts';
 import { parseLocation } from '../src/core/location.ts';
@@ -64,11 +62,11 @@ export class Lake {
     };
   }
 
-  async start(more: Properties = {}, committed: LogPosition[] = [], store: ObjectStore = this.store): Promise<SinkRun> {
+  async start(more: Properties = {}, options: Parameters<typeof SinkRun.start>[2] = {}): Promise<SinkRun> {
     const run = await SinkRun.start(
-      icebergSink(() => store),
+      this.sink,
       { ...this.#properties, ...more },
-      { clock: this.clock, random: this.#random, committed },
+      { clock: this.clock, random: this.#random, ...options },
     );
     this.#t.after(() => run.close());
     return run;

@@ -19,6 +19,7 @@ import {
   type TableMetadata,
   type Update,
 } from '../core/metadata.ts';
+import { offsetsProperty } from '../core/offsets.ts';
 import { tableProperties } from '../core/table-properties.ts';
 import { Storage, type Stores } from '../files/storage.ts';
 import type { Context } from '../iceberg-settings.ts';
@@ -73,7 +74,10 @@ export class HadoopCatalog implements Catalog<VersionedTable> {
       throw new ObjectStoreError('UNAVAILABLE', `The metadata of ${name} has changed while it was read`);
 
     // A writer may have died before it wrote the hint, and most readers trust the hint.
-    if (found.version !== hinted) await this.#writeHint(name, found.version);
+    const isOurs = Object.keys(found.metadata.properties).some((key) =>
+      key.startsWith(offsetsProperty(this.#context.name, '')),
+    );
+    if (found.version !== hinted && isOurs) await this.#writeHint(name, found.version);
     return found;
   }
 
@@ -87,6 +91,7 @@ export class HadoopCatalog implements Catalog<VersionedTable> {
     );
     await this.check();
     await this.#createFile(this.#fileOf(name, 1), stringifyJson(metadata));
+    await this.#writeHint(name, 1);
   }
 
   async commit(base: VersionedTable, updates: readonly Update[]): Promise<VersionedTable | undefined> {

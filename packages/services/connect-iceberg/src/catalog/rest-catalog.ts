@@ -1,5 +1,5 @@
 /** A catalog server. Source: the OpenAPI definition of Iceberg's REST catalog. */
-import type { Properties } from '@skarab/connector';
+import { PermanentError, type Properties } from '@skarab/connector';
 import { joinLocation } from '../core/location.ts';
 import { normalizeMetadata, type TableDefinition, type TableMetadata, type Update } from '../core/metadata.ts';
 import { Storage, type Stores } from '../files/storage.ts';
@@ -23,6 +23,7 @@ interface Page {
 const NOT_FOUND = /^404 (?!without a JSON)/;
 /** Some catalogs respond with 400 if a commit to another branch has taken the sequence number. */
 const CONFLICT = /^40[49]|^400 .*sequence number/i;
+const MAX_LIST_REQUESTS = 1000;
 
 export class RestCatalog implements Catalog {
   readonly #client: RestClient;
@@ -96,16 +97,19 @@ export class RestCatalog implements Catalog {
     return result && { ...base, metadata: normalizeMetadata(result.metadata) };
   }
 
-  async *list(namespace: readonly string[]): AsyncGenerator<string> {
-    const children = await this.#url([]);
-    if (namespace.length > 0) {
-      children.search = `parent=${this.#encode(namespace)}`;
-      for await (const { identifiers = [] } of this.#pages(await this.#url(namespace, 'tables'), /^40[34]/))
-        yield* identifiers.map(({ name }) => [...namespace, name].join('.'));
+  async *list(root: readonly string[]): AsyncGenerator<string> {
+    const [namespaces, budget] = [[root], { requests: MAX_LIST_REQUESTS }];
+    for (const namespace of namespaces) {
+      const children = await this.#url([]);
+      if (namespace.length > 0) {
+        children.search = `parent=${this.#encode(namespace)}`;
+        for await (const { identifiers = [] } of this.#pages(await this.#url(namespace, 'tables'), /^40[34]/, budget))
+          yield* identifiers.map(({ name }) => [...namespace, name].join('.'));
+      }
+      // A catalog without nested namespaces rejects or ignores the parent.
+      for await (const page of this.#pages(children, namespace.length > 0 ? /^40[0346]/ : undefined, budget))
+        for (const child of page.namespaces ?? []) if (child.length > namespace.length) namespaces.push(child);
     }
-    // A catalog without nested namespaces rejects or ignores the parent.
-    for await (const { namespaces = [] } of this.#pages(children, namespace.length > 0 ? /^40[0346]/ : undefined))
-      for (const child of namespaces) if (child.length > namespace.length) yield* this.list(child);
   }
 
   close(): void {
@@ -113,13 +117,16 @@ export class RestCatalog implements Catalog {
     this.#stores.close();
   }
 
-  async *#pages(url: URL, expected: RegExp | undefined): AsyncGenerator<Page> {
-    for (;;) {
+  async *#pages(url: URL, expected: RegExp | undefined, budget: { requests: number }): AsyncGenerator<Page> {
+    while (budget.requests-- > 0) {
       const page = (await this.#client.request<Page>(url, undefined, expected)) ?? {};
       yield page;
       if (!page['next-page-token']) return;
       url.searchParams.set('pageToken', page['next-page-token']);
     }
+    throw new PermanentError(
+      `The catalog has more than ${MAX_LIST_REQUESTS} pages of tables. Name a namespace in iceberg.tables.`,
+    );
   }
 
   #tableUrl(name: string): Promise<URL> {

@@ -13,7 +13,7 @@
  */
 import { FORMATS, parseVersioned } from '@skarab/base';
 import type { RecordOrigin, SinkOffsetChange, TopicPartition } from '@skarab/connector';
-import { ancestorsOf, headOf, type TableMetadata } from './metadata.ts';
+import { ancestorsOf, headOf, type Snapshot, type TableMetadata } from './metadata.ts';
 
 /** The records of one partition that a table contains. */
 export interface Position extends TopicPartition {
@@ -32,6 +32,8 @@ export interface StoredOffsets {
   /** The sequence number of the snapshot that was committed with these offsets. */
   readonly sequenceNumber: number;
   readonly commitCount: number;
+  /** Whether the branch had no rows before the first commit. Otherwise, it may have records beyond these positions. */
+  readonly beganEmpty?: boolean;
   /** The most recently moved position comes last. */
   readonly positions: readonly Position[];
 }
@@ -52,13 +54,29 @@ export function readOffsets({ properties, location }: TableMetadata, property: s
   return parseVersioned('iceberg-offsets', json, `the property ${property} of ${location}`);
 }
 
-export function encodeOffsets(stored: StoredOffsets, moved: readonly Position[], sequenceNumber: number): string {
+export const positionsByLog = ({ positions }: StoredOffsets) => new Map(positions.map((one) => [logKey(one), one]));
+
+export const beganEmpty = (stored: StoredOffsets, head: Snapshot | undefined): boolean =>
+  stored.beganEmpty ?? (head === undefined || head.summary?.['total-records'] === '0');
+
+export function encodeOffsets(
+  stored: StoredOffsets,
+  moved: readonly Position[],
+  sequenceNumber: number,
+  parent: Snapshot | undefined,
+): string {
   const keys = new Set(moved.map(logKey));
   const all = [...stored.positions.filter((one) => !keys.has(logKey(one))), ...moved];
   const logs = Map.groupBy(all, partitionKey);
   const positions = all.filter((one) => logs.get(partitionKey(one))!.includes(one, -MAX_LOGS));
   const { version } = FORMATS['iceberg-offsets'];
-  return JSON.stringify({ version, sequenceNumber, commitCount: stored.commitCount + 1, positions });
+  return JSON.stringify({
+    version,
+    sequenceNumber,
+    commitCount: stored.commitCount + 1,
+    beganEmpty: beganEmpty(stored, parent),
+    positions,
+  });
 }
 
 /**

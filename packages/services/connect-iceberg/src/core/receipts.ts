@@ -5,13 +5,16 @@
  * receipt, it was dropped or restored from a backup, perhaps while no task was running.
  */
 import { FORMATS, parseVersioned } from '@skarab/base';
+import type { Position } from './offsets.ts';
+
+export type Receipt = Pick<Position, 'logId' | 'firstOffset' | 'nextOffset'>;
+type Entry = readonly [branch: string, logId: string, firstOffset: number, nextOffset: number];
 
 /** Brokers accept 4,096 characters by default. The oldest receipts are left out. */
-const MAX_LENGTH = 2000;
+const MAX_LENGTH = 4000;
 
 export class Receipts {
-  /** The next offset, by table, branch and log. */
-  readonly #offsets: Map<string, number>;
+  readonly #byTable: Map<string, Entry>;
 
   /** @throws NewerFormatError */
   constructor(metadata = '') {
@@ -19,22 +22,29 @@ export class Receipts {
     const stored = isOurs
       ? parseVersioned<{ icebergTables: object }>('iceberg-receipts', metadata, "the group's offset")
       : undefined;
-    this.#offsets = new Map(Object.entries(stored?.icebergTables ?? {}));
+    this.#byTable = new Map(Object.entries(stored?.icebergTables ?? {}));
   }
 
-  get(key: string): number {
-    return this.#offsets.get(key) ?? 0;
+  get tables(): string[] {
+    return [...this.#byTable.keys()];
   }
 
-  set(key: string, nextOffset: number): void {
-    this.#offsets.delete(key);
-    this.#offsets.set(key, nextOffset);
-    while (this.encode().length > MAX_LENGTH) this.#offsets.delete(this.#offsets.keys().next().value!);
+  get(table: string, branch: string): Receipt | undefined {
+    const entry = this.#byTable.get(table);
+    return entry?.[0] === branch ? { logId: entry[1], firstOffset: entry[2], nextOffset: entry[3] } : undefined;
+  }
+
+  /** Without a receipt, it forgets the table. */
+  set(table: string, branch: string, receipt: Receipt | undefined): void {
+    this.#byTable.delete(table);
+    if (receipt === undefined) return;
+    this.#byTable.set(table, [branch, receipt.logId, receipt.firstOffset, receipt.nextOffset]);
+    while (this.encode().length > MAX_LENGTH) this.#byTable.delete(this.tables[0]!);
   }
 
   encode(): string {
     return JSON.stringify({
-      icebergTables: Object.fromEntries(this.#offsets),
+      icebergTables: Object.fromEntries(this.#byTable),
       version: FORMATS['iceberg-receipts'].version,
     });
   }

@@ -21,6 +21,15 @@ export const NAME_RULE = 'must be NAMESPACE.TABLE, and consist of letters, digit
 export const withTopic = (table: string, topic: string): string =>
   table === TOPIC ? topic : table.replaceAll(TOPIC, () => topic.replaceAll('.', '_'));
 
+/** Whether any record could be routed to a table. */
+export function canRouteTo({ tables }: RoutingOptions, name: string): boolean {
+  const fits = (table: string): boolean => {
+    const parts = table.split(TOPIC);
+    return parts.length === 1 ? table === name : name.startsWith(parts[0]!) && name.endsWith(parts.at(-1)!);
+  };
+  return isTableName(name) && (tables.length === 0 || tables.some(fits));
+}
+
 export function valueAt(value: unknown, path: readonly string[]): unknown {
   let part = value;
   for (const name of path)

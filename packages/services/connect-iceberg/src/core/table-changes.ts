@@ -18,8 +18,8 @@ import { createSpec } from './partitioning.ts';
 import { type ColumnFinder, createFinder } from './row-converter.ts';
 import { evolveColumns } from './schema-evolution.ts';
 import { findKey, TableLayout, type TableRules } from './table-layout.ts';
-import { WARNING } from './table-properties.ts';
 import { type Column, childrenOf } from './types.ts';
+import { WARNING } from './warnings.ts';
 
 /** @throws DataError */
 export function defineTable(change: Change, rules: TableRules, given: Properties): TableDefinition {

@@ -5,8 +5,6 @@ import { createPartitioner } from './partitioning.ts';
 
 /** `true` in a table that the sink has created, which it maintains by default. */
 export const MAINTAINED = 'skarab.connect.maintenance-enabled';
-/** The prefix of the properties that say why a table may differ from its source. The task's status shows them. */
-export const WARNING = 'skarab.connect.warning.';
 export const METRICS_MODE = /^(?:none|counts|full|truncate\(([1-9]\d{0,3})\))$/i;
 
 const count = (fallback: number) => setting.long('', { default: fallback, min: 1 });

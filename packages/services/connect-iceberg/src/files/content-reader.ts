@@ -2,6 +2,7 @@
 import { CorruptDataError, TimeSlice } from '@skarab/base';
 import { PermanentError } from '@skarab/connector';
 import { type ColumnBatch, ParquetFileReader, type RangeFilter } from '@skarab/data-files/parquet-reader';
+import { isTransient } from '../catalog/catalog.ts';
 import { readBackfills } from '../core/backfill.ts';
 import type { ContentFile } from '../core/manifest.ts';
 import { specOf } from '../core/metadata.ts';
@@ -22,7 +23,9 @@ export async function* readColumns(
     throw new PermanentError(`${path} has the format ${format}. Rewrite it as Parquet with another engine.`);
   const reader = await ParquetFileReader.open(file.file_size_in_bytes, (position, size) =>
     view.storage.readRange(path, position, size),
-  );
+  ).catch((error: Error) => {
+    throw isTransient(error) ? error : unreadable(view, path, error);
+  });
   if (reader.rowCount !== file.record_count)
     throw new CorruptDataError(`${path} has another number of rows than its manifest says`);
 
@@ -48,9 +51,12 @@ function matchColumns(view: TableView, path: string, reader: ParquetFileReader, 
     const nodes = columns.map((column) => reader.columns[indexIn(reader.columns, column)]);
     return { nodes, decoders: nodes.map((node, index) => node && valueDecoder(columns[index]!.type, node)) };
   } catch (error) {
-    throw new PermanentError(`Cannot read ${path} of the table ${view.loaded.name}: ${(error as Error).message}`);
+    throw unreadable(view, path, error as Error);
   }
 }
+
+const unreadable = ({ loaded }: TableView, path: string, { message }: Error): Error =>
+  new PermanentError(`Cannot read ${path} of the table ${loaded.name}: ${message}`);
 
 /** Returns the value of each column in case the file lacks it. An imported file may lack its partition columns. */
 function constantsOf({ metadata, properties }: TableView, file: ContentFile, columns: readonly Column[]): unknown[] {

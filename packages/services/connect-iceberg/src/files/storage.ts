@@ -122,7 +122,7 @@ export class Storage {
     const cached = this.#stores.cache.get(location);
     if (cached !== undefined) return cached;
     const found = await this.find(location);
-    if (found === undefined) throw missing(location);
+    if (found === undefined) throw new MissingFileError(location);
     if (found.size <= MAX_CACHED_SIZE) this.#stores.cache.set(location, found.bytes);
     return found.bytes;
   }
@@ -135,7 +135,7 @@ export class Storage {
       filled += piece.length;
     };
     await store.read(key, { position, size, receive, signal: this.#signal });
-    if (filled < size) throw missing(location);
+    if (filled < size) throw new MissingFileError(location);
     return bytes;
   }
 
@@ -179,4 +179,8 @@ export class Storage {
 }
 
 /** The error is retriable, because the snapshot that names the file may have expired meanwhile. */
-const missing = (location: string): Error => new RetriableError(`The file ${location} is missing or too short`);
+export class MissingFileError extends RetriableError {
+  constructor(location: string) {
+    super(`The file ${location} is missing or too short`);
+  }
+}

@@ -6,7 +6,6 @@
  */
 import { getOrInsert, sleep } from '@skarab/base';
 import type { TopicPartition } from '@skarab/connector';
-import { readOffsets } from '../core/offsets.ts';
 import { MAINTAINED } from '../core/table-properties.ts';
 import type { Context } from '../iceberg-settings.ts';
 import { ObsoleteError, type Table } from '../table/table.ts';
@@ -60,7 +59,7 @@ export class Maintenance {
   }
 
   onCommitted(table: Table, hasNewColumns: boolean): void {
-    const count = table.view && readOffsets(table.view.metadata, table.offsetsProperty).commitCount;
+    const count = table.view?.offsets.commitCount;
     if (!hasNewColumns && (count ?? 0) % COMMITS_PER_ROUND !== 0) return;
     this.#scheduleOf(table).isDue = true;
     this.wake();
@@ -97,7 +96,7 @@ export class Maintenance {
 
     try {
       const view = await table.refresh();
-      const last = view && readOffsets(view.metadata, table.offsetsProperty).positions.at(-1);
+      const last = view?.offsets.positions.at(-1);
       if (last !== undefined && (isDue || this.#dependencies.owns(last)) && (await this.#runRound(table, view!))) {
         schedule.isDue = true;
         this.wake();

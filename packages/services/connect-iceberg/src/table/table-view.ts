@@ -5,6 +5,7 @@ import type { LoadedTable } from '../catalog/catalog.ts';
 import { joinLocation } from '../core/location.ts';
 import { ManifestLayout } from '../core/manifest-schemas.ts';
 import { headOf, type Snapshot, type TableMetadata } from '../core/metadata.ts';
+import { offsetsProperty, readOffsets, type StoredOffsets } from '../core/offsets.ts';
 import { type TableOptions, tableProperties } from '../core/table-properties.ts';
 import type { Storage } from '../files/storage.ts';
 import type { Context } from '../iceberg-settings.ts';
@@ -19,11 +20,13 @@ export class TableView {
   /** The latest snapshot of the sink's branch. */
   readonly head: Snapshot | undefined;
   readonly nextSequenceNumber: number;
+  readonly offsets: StoredOffsets;
   /** The table's properties, with the connector's overrides. */
   readonly properties: Properties;
   readonly options: TableOptions;
   readonly #layouts = new Map<number, ManifestLayout>();
 
+  /** @throws NewerFormatError if the table's offsets cannot be read. */
   constructor(context: Context, loaded: LoadedTable, { branch, writeProperties }: TableConfig) {
     const { metadata } = loaded;
     this.context = context;
@@ -33,6 +36,7 @@ export class TableView {
     this.uuid = metadata['table-uuid'];
     this.head = headOf(metadata, branch);
     this.nextSequenceNumber = metadata['last-sequence-number'] + 1;
+    this.offsets = readOffsets(metadata, offsetsProperty(context.name, branch));
     this.properties = { ...metadata.properties, ...writeProperties };
     this.options = readSettings(tableProperties, this.properties);
   }

@@ -8,7 +8,7 @@ import { backoffMs, ConcurrencyLimit, sleep } from '@skarab/base';
 import { PermanentError, RetriableError } from '@skarab/connector';
 import { type Catalog, isTransient, type LoadedTable } from '../catalog/catalog.ts';
 import { findSnapshot, type TableDefinition, type Update } from '../core/metadata.ts';
-import { offsetsProperty, readOffsets } from '../core/offsets.ts';
+import { offsetsProperty } from '../core/offsets.ts';
 import { reasonUnsupported } from '../core/table-properties.ts';
 import type { Context } from '../iceberg-settings.ts';
 import { type TableConfig, tableConfigOf } from '../sink-config.ts';
@@ -27,10 +27,13 @@ export class Table {
   readonly offsetsProperty: string;
   /** The version that was last loaded or committed. */
   view: TableView | undefined;
+  /** Whether the last load has succeeded. Only then does a missing view mean that the table does not exist. */
+  isLoaded = false;
   readonly #context: Context;
   readonly #catalog: Catalog;
   /** Keeps a task's commits from conflicting with its own maintenance. */
   readonly #lock = new ConcurrencyLimit(1);
+  #commitCount = 0;
 
   constructor(context: Context, catalog: Catalog, name: string) {
     this.name = name;
@@ -46,9 +49,18 @@ export class Table {
    * @throws PermanentError if it is not supported.
    */
   async refresh(): Promise<TableView | undefined> {
-    const loaded = await this.#catalog.load(this.name, this.view?.loaded);
-    if (loaded !== this.view?.loaded) this.view = loaded && this.#viewOf(loaded);
-    return this.view;
+    const [known, commitCount] = [this.view, this.#commitCount];
+    try {
+      const loaded = await this.#catalog.load(this.name, known?.loaded);
+      const view = loaded === known?.loaded ? known : loaded && this.#viewOf(loaded);
+      // A commit may have overtaken this load.
+      if (commitCount === this.#commitCount) this.view = view;
+      this.isLoaded = true;
+      return view;
+    } catch (error) {
+      this.isLoaded = false;
+      throw error;
+    }
   }
 
   async create(definition: TableDefinition): Promise<TableView> {
@@ -79,8 +91,10 @@ export class Table {
       const updates = await plan(view);
       if (updates.length === 0) return view;
       const committed = await this.#catalog.commit(view.loaded, updates);
-      if (committed !== undefined) this.view = this.#viewOf(committed);
-      return committed && this.view;
+      if (committed === undefined) return undefined;
+      this.#commitCount++;
+      this.view = this.#viewOf(committed);
+      return this.view;
     };
 
     return this.#lock.run(async () => {
@@ -144,7 +158,6 @@ export class Table {
     }
   }
 
-  /** @throws NewerFormatError if the table's offsets cannot be read. */
   #viewOf(loaded: LoadedTable): TableView {
     const { branch, upserts, writeProperties } = this.config;
     const isTag = loaded.metadata.refs[branch]?.type === 'tag';
@@ -152,7 +165,6 @@ export class Table {
       ? `its commit-branch ${branch} is a tag`
       : (loaded.problem ?? reasonUnsupported(loaded.metadata, writeProperties, upserts ? branch : undefined));
     if (reason !== undefined) throw new PermanentError(`The table ${this.name} is not supported: ${reason}`);
-    readOffsets(loaded.metadata, this.offsetsProperty);
     return new TableView(this.#context, loaded, this.config);
   }
 }

@@ -12,26 +12,19 @@ import {
   logKey,
   type Position,
   partitionKey,
-  readOffsets,
-  type StoredOffsets,
+  positionsByLog,
 } from '../core/offsets.ts';
 import type { TableLayout } from '../core/table-layout.ts';
-import { WARNING } from '../core/table-properties.ts';
 import type { Row } from '../core/types.ts';
+import { REJECTED, ROLLED_BACK } from '../core/warnings.ts';
 import { ObsoleteError, type Table } from '../table/table.ts';
 import type { TableView } from '../table/table-view.ts';
 import { DataFiles } from './data-files.ts';
 import type { TaskContext } from './task-context.ts';
 import { Upserts } from './upserts.ts';
 
-export const ROLLED_BACK = {
-  [`${WARNING}rollback`]: 'It was rolled back or replaced, and lacks records that the sink had committed.',
-};
-
 /** A snapshot's summary lists the offsets of this many partitions, for people. */
 const MAX_LISTED = 20;
-
-const byLog = ({ positions }: StoredOffsets) => new Map(positions.map((one) => [logKey(one), one]));
 
 export class Batch {
   readonly layout: TableLayout;
@@ -50,7 +43,7 @@ export class Batch {
   constructor(context: TaskContext, table: Table, view: TableView, layout: TableLayout, clusterId: string) {
     this.layout = layout;
     this.files = new DataFiles(view, layout);
-    this.base = byLog(readOffsets(view.metadata, table.offsetsProperty));
+    this.base = positionsByLog(view.offsets);
     this.#context = context;
     this.#table = table;
     this.#clusterId = clusterId;
@@ -103,15 +96,17 @@ export class Batch {
       ({ position, startOffset }) => `${partitionKey(position)}:${startOffset}-${position.nextOffset - 1}`,
     );
     return table.commit(uuid, this.files.written, async (view) => {
-      const stored = this.#checkOffsets(view);
+      this.#checkOffsets(view);
       const { added = [], removed = [] } = (await this.#upserts?.deleteOldRows(view)) ?? {};
       const updates = {
         ...warnings,
-        ...(isRolledBack(view.metadata, table.config.branch, stored) && ROLLED_BACK),
+        ...(this.#upserts?.hasRejected && REJECTED),
+        ...(isRolledBack(view.metadata, table.config.branch, view.offsets) && ROLLED_BACK),
         [table.offsetsProperty]: encodeOffsets(
-          stored,
+          view.offsets,
           moved.map(({ position }) => position),
           view.nextSequenceNumber,
+          view.head,
         ),
       };
       return {
@@ -125,15 +120,13 @@ export class Batch {
     });
   }
 
-  #checkOffsets({ metadata }: TableView): StoredOffsets {
-    const stored = readOffsets(metadata, this.#table.offsetsProperty);
-    const current = byLog(stored);
+  #checkOffsets({ offsets }: TableView): void {
+    const current = positionsByLog(offsets);
     for (const [key, { position }] of this.moved)
       if (JSON.stringify(current.get(key)) !== JSON.stringify(this.base.get(key)))
         throw new ObsoleteError(
           `Another task has committed records of ${partitionKey(position)} to ${this.#table.name}`,
         );
-    return stored;
   }
 
   #startAt({ topic, partition, offset, topicId }: RecordOrigin, key: string): Position {

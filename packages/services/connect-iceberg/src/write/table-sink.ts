@@ -1,26 +1,34 @@
 /**
  * Writes a task's records to one table. It creates and evolves the table, and notices if records are missing from it.
  */
-import { DataError, type Schema, type TopicPartition } from '@skarab/connector';
+import {
+  DataError,
+  PermanentError,
+  type Properties,
+  RetriableError,
+  type Schema,
+  type TopicPartition,
+} from '@skarab/connector';
+import { isTransient } from '../catalog/catalog.ts';
 import type { Change } from '../core/changes.ts';
-import { isRolledBack, type Position, partitionKey, readOffsets } from '../core/offsets.ts';
-import type { Receipts } from '../core/receipts.ts';
+import { isRolledBack } from '../core/offsets.ts';
 import { defineTable, planEvolution } from '../core/table-changes.ts';
 import { TableLayout } from '../core/table-layout.ts';
-import { WARNING } from '../core/table-properties.ts';
-import type { Table } from '../table/table.ts';
+import { gapWarning, ROLLED_BACK, WARNING } from '../core/warnings.ts';
+import { MissingFileError } from '../files/storage.ts';
+import { ObsoleteError, type Table } from '../table/table.ts';
 import type { TableView } from '../table/table-view.ts';
-import { Batch, ROLLED_BACK } from './batch.ts';
+import type { Assignment } from './assignment.ts';
+import { Batch } from './batch.ts';
 import type { TaskContext } from './task-context.ts';
 
 export interface SinkDependencies {
   readonly context: TaskContext;
   readonly clusterId: string;
-  /** Returns undefined for a partition that the task has lost. */
-  receiptsOf(partition: TopicPartition): Receipts | undefined;
+  readonly assignment: Assignment;
   onCommitted(table: Table, recordCount: number, hasNewColumns: boolean): void;
   /** Called when a batch is lost, so that its records must be read again. */
-  onDropped(error: unknown): void;
+  onDropped(error: Error): void;
   onSkipped(reason: string): void;
 }
 
@@ -32,11 +40,14 @@ export class TableSink {
   batch: Batch | undefined;
   readonly #dependencies: SinkDependencies;
   readonly #evolves: boolean;
-  /** The warnings that the next commit stores in the table. */
-  #warnings: Record<string, string> = {};
+  /** The warnings that are not stored in the table yet. */
+  #warnings: Properties = {};
+  /** The permanent error of a commit. It fails the table's records when they are delivered again. */
+  #failure: PermanentError | undefined;
   /** The schemas that fit the batch's version of the table. */
   #checked = new WeakSet<Schema>();
   #lastWrite: Pick<Change, 'rowSchema' | 'isCdc'> | undefined;
+  #lastError: Error | undefined;
   #hasCommitted = false;
   #hasEvolved = false;
   #hasLoggedField = false;
@@ -50,26 +61,36 @@ export class TableSink {
 
   /** The partitions that the table or the batch has records of. */
   get partitions(): TopicPartition[] {
-    const { view, offsetsProperty } = this.table;
     const pending = Array.from(this.batch?.moved.values() ?? [], ({ position }) => position);
-    return [...(view === undefined ? [] : readOffsets(view.metadata, offsetsProperty).positions), ...pending];
+    return [...(this.table.view?.offsets.positions ?? []), ...pending];
   }
 
   /** The reasons why the table may differ from its source. */
   get warnings(): string[] {
-    const { view, config, offsetsProperty } = this.table;
-    const stored = view && readOffsets(view.metadata, offsetsProperty);
-    if (!stored?.commitCount && this.#hasCommitted) return ['It has been dropped.'];
+    const { view, config } = this.table;
+    if (!view?.offsets.commitCount && this.#hasCommitted) return ['It has been dropped.'];
     const all = {
       ...view?.properties,
       ...this.#warnings,
-      ...(view && isRolledBack(view.metadata, config.branch, stored!) && ROLLED_BACK),
+      ...(view && isRolledBack(view.metadata, config.branch, view.offsets) && ROLLED_BACK),
     };
     return Object.entries(all).flatMap(([name, text]) => (name.startsWith(WARNING) ? text : []));
   }
 
-  warn(kind: string, text: string): void {
-    this.#warnings[WARNING + kind] = text;
+  warn(warning: Properties): void {
+    this.#warnings = { ...this.#warnings, ...warning };
+  }
+
+  /** Stores the warnings, even without a batch. Otherwise, a crash after the group's commit would lose them. */
+  async storeWarnings(): Promise<void> {
+    const updates = this.#warnings;
+    if (Object.keys(updates).length === 0 || this.#failure !== undefined) return;
+    const view = await this.#orDrop(this.table.refresh());
+    if (view === undefined) return;
+    const plan = ({ properties }: TableView) =>
+      Object.keys(updates).every((name) => name in properties) ? [] : [{ action: 'set-properties', updates } as const];
+    await this.#orDrop(this.table.update(view.uuid, plan));
+    this.#warnings = {};
   }
 
   /**
@@ -97,7 +118,7 @@ export class TableSink {
     this.#findGaps(batch);
     const { metadata } = await this.#orDrop(batch.commit(this.#warnings));
     for (const { position } of batch.moved.values())
-      this.#dependencies.receiptsOf(position)?.set(this.#receiptKey(position), position.nextOffset);
+      this.#dependencies.assignment.receiptsOf(position)?.set(this.table.name, this.table.config.branch, position);
     this.#hasCommitted = true;
     const isBehind = metadata['last-column-id'] > batch.layout.table['last-column-id'];
     this.#dependencies.onCommitted(this.table, batch.recordCount, this.#hasEvolved || isBehind);
@@ -129,6 +150,7 @@ export class TableSink {
   }
 
   async #prepareAndAdd(change: Change): Promise<void> {
+    if (this.#failure !== undefined) throw this.#failure;
     if (this.batch === undefined) {
       const view = await this.#open(change);
       if (view === undefined || this.#tryToAdd(this.#begin(view, change), change, false)) return;
@@ -144,6 +166,8 @@ export class TableSink {
     const creates = settings['iceberg.tables.auto-create-enabled'];
     if (creates || clock.monotonicMs() >= this.#missingUntilMs) {
       const view = await table.refresh();
+      if (this.#dependencies.assignment.needsRefill(table))
+        this.#drop(new ObsoleteError(`The table ${table.name} was dropped or restored`));
       if (view !== undefined) return view;
       this.#missingUntilMs = clock.monotonicMs() + MISSING_MS;
     }
@@ -158,7 +182,8 @@ export class TableSink {
   }
 
   #begin(view: TableView, { record }: Change): Batch {
-    const { context, clusterId } = this.#dependencies;
+    const { context, clusterId, assignment } = this.#dependencies;
+    assignment.adopt(this.table, view.offsets.positions);
     this.#checked = new WeakSet();
     this.batch = new Batch(
       context,
@@ -193,28 +218,31 @@ export class TableSink {
     );
   }
 
-  #receiptKey({ logId }: Position): string {
-    return `${this.table.name} ${this.table.config.branch} ${logId}`;
-  }
-
   #findGaps({ moved, base }: Batch): void {
-    const { context, receiptsOf } = this.#dependencies;
+    const { context, assignment } = this.#dependencies;
     const needsAll = this.#lastWrite?.isCdc && !context.settings['iceberg.tables.route-field'];
     for (const [key, { position, startOffset }] of moved) {
       const stored = base.get(key)?.nextOffset ?? 0;
-      const hasLostCommits = (receiptsOf(position)?.get(this.#receiptKey(position)) ?? 0) > stored;
+      const receipt = assignment.receiptsOf(position)?.get(this.table.name, this.table.config.branch);
+      const hasLostCommits = receipt?.logId === position.logId && receipt.nextOffset > stored;
       if (startOffset > stored && (hasLostCommits || (needsAll && !base.has(key))))
-        this.warn(
-          'gap',
-          `It lacks records of ${partitionKey(position)} before the offset ${startOffset}, as after a drop, a restore or retention.`,
-        );
+        this.warn(gapWarning({ ...position, offset: startOffset }));
     }
   }
 
   #orDrop<Result>(work: Promise<Result>): Promise<Result> {
-    return work.catch((error: unknown) => {
-      this.#dependencies.onDropped(error);
-      throw error;
+    return work.catch((cause: Error) => {
+      // If the table was loaded again and still needs the file, then expiry has not deleted it.
+      const isLost = cause instanceof MissingFileError && cause.message === this.#lastError?.message;
+      this.#lastError = cause;
+      if ((isTransient(cause) && !isLost) || this.#dependencies.context.signal.aborted) return this.#drop(cause);
+      this.#failure = new PermanentError(`Cannot commit to ${this.table.name}: ${cause.message}`, { cause });
+      return this.#drop(new RetriableError(this.#failure.message));
     });
+  }
+
+  #drop(error: Error): never {
+    this.#dependencies.onDropped(error);
+    throw error;
   }
 }

@@ -35,6 +35,8 @@ interface PartialRow {
 const PARTIAL_ROW_SIZE = 4096;
 
 export class Upserts {
+  /** Whether `writeRows` has rejected a record. */
+  hasRejected = false;
   readonly #context: TaskContext;
   readonly #layout: TableLayout;
   readonly #files: DataFiles;
@@ -102,6 +104,7 @@ export class Upserts {
       } catch (error) {
         if (!(error instanceof DataError)) throw error;
         this.#context.reject(partial.record, error);
+        this.hasRejected = true;
       }
     }
   }

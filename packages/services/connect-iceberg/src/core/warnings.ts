@@ -1,0 +1,28 @@
+/** The table properties that say why a table may differ from its source. The task's status shows them. */
+import type { PartitionOffset, PositionReset, Properties } from '@skarab/connector';
+import { partitionKey } from './offsets.ts';
+
+export const WARNING = 'skarab.connect.warning.';
+
+const warning = (kind: string, text: string): Properties => ({ [WARNING + kind]: text });
+
+const RESETS = {
+  recreated: 'was deleted and created again',
+  truncated: 'has lost records that the sink had read',
+  'out-of-range': 'no longer had the next record, probably because of its retention',
+};
+
+export const ROLLED_BACK = warning(
+  'rollback',
+  'It was rolled back or replaced, and lacks records that the sink had committed.',
+);
+export const REJECTED = warning('rejected', 'It lacks a change that was rejected; see the log or the DLQ.');
+
+export const describeReset = (reset: PositionReset): string => `${partitionKey(reset)} ${RESETS[reset.reason]}.`;
+export const resetWarning = (reset: PositionReset): Properties => warning(reset.reason, describeReset(reset));
+
+export const gapWarning = (start: PartitionOffset): Properties =>
+  warning(
+    'gap',
+    `It lacks records of ${partitionKey(start)} before the offset ${start.offset}, as after a drop, a restore or retention.`,
+  );

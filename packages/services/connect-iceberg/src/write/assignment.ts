@@ -1,0 +1,128 @@
+/**
+ * A task's partitions with their receipts, and the refill of a table that is behind them.
+ *
+ * A refill has no state of its own. The task seeks back and lowers the receipt, and the group stores both in one offset
+ * commit. If the task dies before that, the next one finds the same loss. The other tables skip the records.
+ */
+import type { LogPosition, TopicPartition } from '@skarab/connector';
+import { beganEmpty, logKey, type Position, partitionKey, positionsByLog } from '../core/offsets.ts';
+import { type Receipt, Receipts } from '../core/receipts.ts';
+import type { Table } from '../table/table.ts';
+import type { TaskContext } from './task-context.ts';
+
+interface Assigned extends TopicPartition {
+  readonly receipts: Receipts;
+}
+
+interface Loss {
+  readonly assigned: Assigned;
+  readonly receipt: Receipt;
+  /** What the table still has. */
+  readonly position: Position | undefined;
+}
+
+interface AssignmentDependencies {
+  readonly context: TaskContext;
+  readonly clusterId: string;
+  /** Returns undefined if the configuration no longer has this table. */
+  tableOf(name: string): Table | undefined;
+  /** Called if a refill cannot bring back the records before `start`. */
+  onGap(table: Table, start: LogPosition): void;
+}
+
+export class Assignment {
+  readonly #dependencies: AssignmentDependencies;
+  readonly #partitions = new Map<string, Assigned>();
+
+  constructor(dependencies: AssignmentDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  get isEmpty(): boolean {
+    return this.#partitions.size === 0;
+  }
+
+  /** Returns undefined for a partition that is not assigned. */
+  receiptsOf(partition: TopicPartition): Receipts | undefined {
+    return this.#partitions.get(partitionKey(partition))?.receipts;
+  }
+
+  /** Returns the offsets from which partitions must be read again. */
+  async add(partitions: readonly TopicPartition[]): Promise<LogPosition[]> {
+    const { context, tableOf } = this.#dependencies;
+    const committed = new Map((await context.committedOffsets(partitions)).map((one) => [partitionKey(one), one]));
+    const added = partitions.map((one) => ({
+      ...one,
+      receipts: new Receipts(committed.get(partitionKey(one))?.metadata),
+    }));
+    const seeks = new Map<string, LogPosition>();
+
+    for (const name of new Set(added.flatMap(({ receipts }) => receipts.tables))) {
+      const table = tableOf(name);
+      if (table === undefined || this.#findLosses(table, added).length === 0) continue;
+      // The view may only be out of date. After an error, the table is checked again when it next loads.
+      await table.refresh().catch(() => {});
+      for (const loss of this.#findLosses(table, added)) {
+        const [key, start] = [partitionKey(loss.assigned), await this.#beginRefill(table, loss)];
+        if (start !== undefined && start.offset < (seeks.get(key) ?? committed.get(key)!).offset) seeks.set(key, start);
+      }
+    }
+
+    for (const one of added) this.#partitions.set(partitionKey(one), one);
+    return [...seeks.values()];
+  }
+
+  remove(partitions: readonly TopicPartition[]): void {
+    for (const partition of partitions) this.#partitions.delete(partitionKey(partition));
+  }
+
+  /** Raises the receipts to a table's positions, which an earlier task may have committed only to the table. */
+  adopt({ name, config }: Table, positions: readonly Position[]): void {
+    for (const position of positions.toReversed()) {
+      const receipts = this.receiptsOf(position);
+      const { logId = position.logId, nextOffset = 0 } = receipts?.get(name, config.branch) ?? {};
+      if (logId === position.logId && nextOffset < position.nextOffset) receipts?.set(name, config.branch, position);
+    }
+  }
+
+  /** If this is true, the task must have its partitions assigned again. */
+  needsRefill(table: Table): boolean {
+    return this.#findLosses(table, [...this.#partitions.values()]).length > 0;
+  }
+
+  /** Returns the losses that a refill repairs without duplicating a row. */
+  #findLosses(table: Table, partitions: readonly Assigned[]): Loss[] {
+    const [{ name, config, view }, { settings }] = [table, this.#dependencies.context];
+    // With dynamic routing, old records would bring back every table that was dropped on purpose.
+    if (!table.isLoaded || settings['iceberg.tables.dynamic-enabled']) return [];
+    if (view === undefined && !settings['iceberg.tables.auto-create-enabled']) return [];
+
+    const positions = view && positionsByLog(view.offsets);
+    return partitions.flatMap((assigned) => {
+      const receipt = assigned.receipts.get(name, config.branch);
+      if (receipt === undefined) return [];
+      const position = positions?.get(logKey({ ...assigned, ...receipt }));
+      const isLost =
+        position === undefined
+          ? view === undefined || beganEmpty(view.offsets, view.head)
+          : position.nextOffset < receipt.nextOffset;
+      return isLost ? { assigned, receipt, position } : [];
+    });
+  }
+
+  /** Returns the first record to write again, or undefined if its topic has been deleted since. */
+  async #beginRefill(table: Table, { assigned, receipt, position }: Loss): Promise<LogPosition | undefined> {
+    const { context, clusterId, onGap } = this.#dependencies;
+    const earliest = await context.logStart(assigned);
+    assigned.receipts.set(table.name, table.config.branch, position);
+    if (earliest === undefined || (earliest.topicId ?? clusterId) !== receipt.logId) return undefined;
+
+    const wanted = position?.nextOffset ?? receipt.firstOffset;
+    const start = { ...earliest, offset: Math.max(wanted, earliest.offset) };
+    // Another sink may have written the records before our first one.
+    const neededOffset = position === undefined && !context.settings['iceberg.tables.route-field'] ? 0 : wanted;
+    if (start.offset > neededOffset) onGap(table, start);
+    context.logger.warn({ table: table.name, ...start }, 'the table was dropped or restored, and is being refilled');
+    return start;
+  }
+}
