@@ -9,6 +9,7 @@ import { ConnectError, codeOf, messageOf, WrongWorkerError } from '../core/conne
 import { connectorJob, transactionalIdOf } from '../core/job.ts';
 import { CONNECTOR_TYPES } from '../core/plugin-catalogue.ts';
 import { createRedactor } from '../core/secrets.ts';
+import { keyOf } from '../core/sink-progress.ts';
 import { changeRecords, positionsIn } from '../core/stored-offsets.ts';
 import type { JobSpec, OffsetChanges } from '../job/job-contract.ts';
 import { createKafka } from '../job/worker-context.ts';
@@ -139,9 +140,14 @@ export class OffsetAdmin {
     }
 
     const isConfirmed = await check(changes);
-    const altered = changes.flatMap(({ topic, partition, offset }) =>
-      offset === null ? [] : [{ topic, partition, offset }],
-    );
+    const { offsets } = await admin.listGroupOffsets(group);
+    const committed = new Map(offsets.map((one) => [keyOf(one), one]));
+    const altered = changes.flatMap(({ topic, partition, offset }) => {
+      if (offset === null) return [];
+      // A task's metadata describes the records before its offset, so it stays true unless the offset moves back.
+      const old = committed.get(keyOf({ topic, partition }));
+      return { topic, partition, offset, ...(old?.metadata && offset >= old.offset && { metadata: old.metadata }) };
+    });
     const deleted = changes.flatMap(({ topic, partition, offset }) => (offset === null ? [{ topic, partition }] : []));
     if (altered.length > 0) await admin.alterGroupOffsets(group, altered);
     if (deleted.length > 0) await admin.deleteGroupOffsets(group, deleted).catch(unlessMissing);

@@ -1,5 +1,4 @@
 /** Sets up a sink task with its converters, its dead letter queue and its consumer. `SinkPump` moves the records. */
-import type { KafkaError } from '@skarab/base';
 import type { Admin, ConsumerRecord } from '@skarab/client';
 import {
   JavaPattern,
@@ -11,6 +10,7 @@ import {
   type TopicPartition,
 } from '@skarab/connector';
 import { clientProperties } from '../core/client-properties.ts';
+import { codeOf } from '../core/connect-error.ts';
 import { sinkConfig } from '../core/connector-config.ts';
 import { CommitTimer } from './commit-timer.ts';
 import { watchTopics } from './consumer-watch.ts';
@@ -143,7 +143,7 @@ async function findLogStart(admin: Admin, { topic, partition }: TopicPartition, 
     const [earliest] = await admin.listOffsets([{ topic, partition, at: 'earliest' }], { signal });
     return { topic, partition, offset: earliest!.offset, topicId: knownId(topicId) };
   } catch (error) {
-    if ((error as KafkaError).code === 'UNKNOWN_TOPIC_OR_PARTITION') return undefined;
+    if (codeOf(error) === 'UNKNOWN_TOPIC_OR_PARTITION') return undefined;
     throw error;
   }
 }
