@@ -1,7 +1,7 @@
 /** Avro's object container files: a header with the schema, and blocks of values. Source: the specification of Avro. */
 import { Buffer } from 'node:buffer';
 import { promisify } from 'node:util';
-import { crc32, deflateRaw, inflateRawSync, zstdCompress, zstdDecompressSync } from 'node:zlib';
+import { crc32, deflateRaw, deflateRawSync, inflateRawSync, zstdCompress, zstdDecompressSync } from 'node:zlib';
 import { type Clock, CorruptDataError, nextTurn, type Random } from '@skarab/base';
 import { AvroInput } from '@skarab/serde/format';
 import { snappyUncompress } from 'hyparquet/src/snappy.js';
@@ -15,10 +15,16 @@ type Metadata = Readonly<Record<string, string> & { 'avro.schema': string; 'avro
 
 const MAGIC = Buffer.from('Obj\x01');
 const SYNC_MARKER_SIZE = 16;
+/** A block up to this size is compressed without the thread pool, so that a seeded run keeps its order of events. */
+const MAX_INLINE_SIZE = 1 << 16;
 
 const COMPRESSORS: Readonly<Record<Codec, (block: Buffer, clock: Clock) => Promise<Uint8Array>>> = {
   null: async (block) => block,
-  deflate: (block) => promisify(deflateRaw)(block),
+  async deflate(block, clock) {
+    if (block.length > MAX_INLINE_SIZE) return promisify(deflateRaw)(block);
+    await nextTurn(clock);
+    return deflateRawSync(block);
+  },
   zstandard: (block) => promisify(zstdCompress)(block),
   async snappy(block, clock) {
     await nextTurn(clock);
