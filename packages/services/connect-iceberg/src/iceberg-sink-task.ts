@@ -20,7 +20,7 @@ import { type Change, readAppend, readUpsert } from './core/changes.ts';
 import { sumOf } from './core/manifest.ts';
 import { partitionKey } from './core/offsets.ts';
 import { canRouteTo, createRouter, isTableName, withTopic } from './core/routing.ts';
-import { describeReset, gapWarning, REJECTED, resetWarning } from './core/warnings.ts';
+import { describeReset, REJECTED, resetWarning } from './core/warnings.ts';
 import { Maintenance } from './maintenance/maintenance.ts';
 import { routingOf, upserts } from './sink-config.ts';
 import { ObsoleteError, Table } from './table/table.ts';
@@ -61,7 +61,7 @@ export class IcebergSinkTask implements SinkTask {
       context,
       clusterId,
       tableOf: (name) => (canRouteTo(routing, name) ? this.#sinkOf(name).table : undefined),
-      onGap: ({ name }, start) => this.#sinkOf(name).warn(gapWarning(start)),
+      warn: ({ name }, warning) => this.#sinkOf(name).warn(warning),
     });
     this.#maintenance = new Maintenance(context, {
       tables: () => Array.from(this.#sinks.values(), ({ table }) => table),
@@ -202,6 +202,8 @@ export class IcebergSinkTask implements SinkTask {
   }
 
   #scheduleCommit(): void {
+    // The worker does not flush before the task has accepted a record.
+    if (this.#due?.isReached) this.#context.requestCommit();
     if (this.#due !== undefined) return;
     const intervalMs = this.#context.settings['iceberg.control.commit.interval-ms'];
     const timer = this.#context.clock.after(this.#isRetrying ? Math.min(intervalMs, RETRY_MS) : intervalMs, () => {

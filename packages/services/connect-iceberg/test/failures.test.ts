@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PermanentError, schemaOf } from '@skarab/connector';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { changesOf, commit, events, Lake, PLACEHOLDER, TOLERANT, UPSERT } from './lake.ts';
 
 for (const damage of ['corrupt', 'missing'])
@@ -17,7 +18,10 @@ for (const damage of ['corrupt', 'missing'])
       await assert.rejects(commit(run, [...update, ...other]), { retriable: true });
       await run.revoke();
     }
-    await assert.rejects(run.put(update), (error) => error instanceof PermanentError && error.message.includes(key));
+    await assert.rejects(
+      run.put(update),
+      (error) => error instanceof PermanentError && String(error.cause).includes(key),
+    );
     await commit(run, other);
     assert.deepEqual(await lake.ids('db.other'), [0, 1]);
   });
@@ -39,4 +43,30 @@ test("a change of offsets writes nothing to another connector's table", async (t
   await lake.store.put('wh/db/t/metadata/version-hint.text', [Buffer.from('1')], lake.context());
   lake.store.onPut = (key) => assert.fail(key);
   await lake.sink.alterOffsets!(lake.context(), []);
+});
+
+test('corrupt metadata fails only its table, and the error names the file', async (t) => {
+  const lake = new Lake(t);
+  await lake.store.put('wh/db/t/metadata/v1.metadata.json', [Buffer.from('{')], lake.context());
+  await assert.rejects(
+    (await lake.start()).put(events(0, 1)),
+    (error) => error instanceof PermanentError && /v1.metadata.json is corrupt/.test(error.message),
+  );
+});
+
+test('warns if the source adds a column with a default that the table already has', async (t) => {
+  const lake = new Lake(t, UPSERT);
+  await (await lake.start()).put([changesOf({ paid: schemaOf.int32() })('c', { id: 1, paid: 1 })]);
+  const [run, after] = [await lake.start(), changesOf({ paid: schemaOf.int32({ defaultValue: 7 }) })];
+  await commit(run, [changesOf({})('c', { id: 1 }), after('c', { id: 2, paid: 7 })]);
+  assert.match(run.stalls.get('incomplete')!.reason, /column paid in earlier rows are unknown/);
+});
+
+test('asks for a commit again, because a worker without any position ignores the request', async (t) => {
+  const run = await new Lake(t, { 'iceberg.control.commit.interval-ms': '1' }).start();
+  await assert.rejects(run.put([{ topic: 'broken', value: 'no row' }]));
+  await until(() => run.wantsCommit);
+  run.wantsCommit = false;
+  await run.put(events(0, 1));
+  assert.equal(run.wantsCommit, true);
 });

@@ -1,11 +1,12 @@
 /**
  * Tasks write three partitions while maintenance runs. They crash, become zombies, lose responses, and have their
- * requests arrive late. In the end, the table must equal the topic, and every snapshot must have its files.
+ * requests arrive late. The table is dropped. In the end, the table must equal the topic, and every snapshot must have
+ * its files.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Random, seededRandom } from '@skarab/base';
-import { type SinkRun, schemaOf, type TestRecord } from '@skarab/connector';
+import { type LogPosition, type SinkRun, schemaOf, type TestRecord } from '@skarab/connector';
 import { ObjectStoreError } from '@skarab/object-store';
 import { seeds } from '../../../../tests/harness/seeds.ts';
 import { changesOf, Lake, PLACEHOLDER, range, settle, UPSERT } from './lake.ts';
@@ -58,22 +59,36 @@ for (const seed of seeds(2))
       throw new ObjectStoreError('UNAVAILABLE', 'timeout');
     };
 
-    const [committed, runs] = [[0, 0, 0], [] as SinkRun[]];
+    const committed = range(0, 3).map((partition): LogPosition => ({ topic: 't', partition, offset: 0 }));
+    const runs: SinkRun[] = [];
+    let [dropCount, errorCount] = [random.int(3), 0];
+    // Without a catalog server, a commit that arrives after a drop breaks the table; see known-issues.md.
+    const drop = (): void => {
+      late.length = 0;
+      lake.drop();
+    };
     const consume = async (partition: number): Promise<void> => {
       const log = logs[partition]!;
-      while (committed[partition]! < log.length) {
-        const run = await lake.start();
+      for (let next = 0; next < log.length || committed[partition]!.offset < log.length; ) {
+        t.signal.throwIfAborted();
+        const start = committed[partition]!;
+        const run = await lake.start({}, { committed: [start] });
         runs.push(run);
         try {
-          for (let next = committed[partition]!; next < log.length && random.int(15) > 0; ) {
+          await run.assign([start]);
+          await settle(run);
+          await run.revoke();
+          for (next = ((await run.assign([start]))[0] ?? start).offset; next < log.length && random.int(15) > 0; ) {
             const records = log.slice(next, next + 1 + random.int(8));
             await run.put(records);
             next += records.length;
-            const [durable] = await run.flush(random.int(3) > 0);
-            if (durable !== undefined && random.int(3) > 0) committed[partition] = durable.offset;
+            const [durable] = await run.flush(next === log.length || random.int(3) > 0);
+            if (durable !== undefined && random.int(3) > 0) committed[partition] = durable;
+            if (random.int(60) === 0 && dropCount-- > 0) drop();
           }
         } catch (error) {
-          if (!(error as ObjectStoreError).retriable) throw error;
+          if (!(error as ObjectStoreError).retriable || ++errorCount > 300) throw error;
+          next = 0;
         }
         if (random.int(2) === 0) await runs.splice(runs.indexOf(run), 1)[0]!.close();
       }
@@ -81,7 +96,9 @@ for (const seed of seeds(2))
     // The first partition always has a zombie.
     await Promise.all([0, 0, 1, 2].map(consume));
 
-    lake.store.onPut = (_, apply) => apply();
+    // A partition may have been idle since the last drop.
+    [dropCount, lake.store.onPut] = [0, (_, apply) => apply()];
+    await Promise.all([0, 1, 2].map(consume));
     for (const run of runs) await settle(run);
     assert.deepEqual(await lake.rows(), expected);
     await lake.orphans();

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { LogPosition } from '@skarab/connector';
 import { assertFrozen, newerVersionOf, sampleOf } from '../../../../tests/harness/formats.ts';
 import { Receipts } from '../src/core/receipts.ts';
-import { commit, events, Lake, range, settle } from './lake.ts';
+import { commit, events, Lake, range, settle, UPSERT } from './lake.ts';
 
 const PARTITION = { topic: 't', partition: 0 };
 
@@ -70,6 +70,28 @@ test('the status says, also after a restart, if retention has deleted records th
   );
 });
 
+test('remembers the loss of a table whose records have all expired', async (t) => {
+  const lake = new Lake(t);
+  const { run: first } = await restart(lake, {}, { ...(await writeAndLose(lake)), logStartOffset: 2 });
+  const { run } = await restart(lake, {}, { committed: [{ ...(await first.flush())[0]!, offset: 2 }] });
+  assert.match(run.stalls.get('incomplete')!.reason, /has been dropped/);
+  await commit(run, events(2, 3));
+  assert.match(run.stalls.get('incomplete')!.reason, /t-0 before the offset 2/);
+});
+
+test('warns about the start of a new table if a tool has erased the receipts', async (t) => {
+  const run = await new Lake(t).start({}, { committed: [{ ...PARTITION, offset: 2 }] });
+  await commit(run, events(2, 3));
+  assert.match(run.stalls.get('incomplete')!.reason, /t-0 before the offset 2/);
+});
+
+test('warns that the refill of a restored table with upserts may lack tombstones', async (t) => {
+  const lake = new Lake(t, UPSERT);
+  const { run } = await restart(lake, {}, await writeAndLose(lake, 'restored'));
+  await commit(run, events(1, 2));
+  assert.match(run.stalls.get('incomplete')!.reason, /delete.retention.ms/);
+});
+
 test('only warns if the new table has rows from elsewhere, which may be a copy of the old one', async (t) => {
   const lake = new Lake(t);
   const { run } = await writeAndLose(lake);
@@ -110,10 +132,10 @@ test('a task that only skips records still commits their receipt', async (t) => 
 });
 
 test("receipts fit into the group's metadata, and a newer format is rejected", () => {
-  const receipts = new Receipts('the metadata of another tool');
+  const receipts = new Receipts({ metadata: 'of another tool' });
   for (const id of range(0, 500))
     receipts.set(`db.table_${id}`, 'main', { logId: 'a', firstOffset: 0, nextOffset: id });
   assert.deepEqual([receipts.encode().length < 4096, receipts.tables.at(-1)], [true, 'db.table_499']);
   const { json, message } = newerVersionOf('iceberg-receipts');
-  assert.throws(() => new Receipts(json(receipts.encode())), message);
+  assert.throws(() => new Receipts({ metadata: json(receipts.encode()) }), message);
 });

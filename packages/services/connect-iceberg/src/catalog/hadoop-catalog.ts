@@ -151,7 +151,7 @@ export class HadoopCatalog implements Catalog<VersionedTable> {
     if (known?.version === version && (await this.#storage.versionOf(file)) === known.etag) return known;
     const found = await this.#storage.find(file);
     if (found === undefined) return undefined;
-    const metadata = normalizeMetadata(parseJson(Buffer.from(found.bytes).toString()) as TableMetadata);
+    const metadata = parseMetadata(file, found.bytes);
     const location = this.#locationOf(name);
     const isMoved = this.#resolve(metadata.location) !== this.#resolve(location);
     // Maintaining a copy would delete the files of the original.
@@ -216,6 +216,14 @@ export class HadoopCatalog implements Catalog<VersionedTable> {
   #resolve(location: string): string {
     const { bucket, path } = parseLocation(location);
     return bucket === undefined ? this.#stores.resolve(path) : canonicalOf(`${location}/`);
+  }
+}
+
+function parseMetadata(file: string, bytes: Uint8Array): TableMetadata {
+  try {
+    return normalizeMetadata(parseJson(Buffer.from(bytes).toString()) as TableMetadata);
+  } catch (cause) {
+    throw new PermanentError(`The metadata file ${file} is corrupt. Restore it, or drop the table.`, { cause });
   }
 }
 

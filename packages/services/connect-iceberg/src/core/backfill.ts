@@ -24,10 +24,16 @@ const propertyOf = ({ id }: Column): string => `skarab.connect.backfill.${id}`;
 /** Debezium's stand-ins for the computed default of a time or a UUID. */
 const COMPUTED = /^(0|1970-01-01(T00:00:00(\.0+)?)?Z?|0{8}(-0{4}){3}-0{12})$/;
 
+/** Whether the rows from before a column have a value other than null in it. */
+export function hasBackfill({ parameters, defaultValue }: Schema): boolean {
+  const stated = parameters?.[BACKFILL];
+  return stated === undefined ? defaultValue !== undefined : stated !== 'null';
+}
+
 /** Returns the property for a new column, no property if the value is null, or undefined if the value is unknown. */
 export function backfillProperty(column: Column, schema: Schema, lsn: bigint | undefined): Properties | undefined {
   const stated = schema.parameters?.[BACKFILL];
-  if (stated === 'null' || (stated === undefined && schema.defaultValue === undefined)) return {};
+  if (!hasBackfill(schema)) return {};
   const hex = stated === 'unknown' ? undefined : encodeValue(column.type, schema, stated?.slice(1));
   const { version } = FORMATS['iceberg-backfill'];
   return hex === undefined

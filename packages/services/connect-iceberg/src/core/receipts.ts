@@ -5,6 +5,7 @@
  * receipt, it was dropped or restored from a backup, perhaps while no task was running.
  */
 import { FORMATS, parseVersioned } from '@skarab/base';
+import type { LogPosition } from '@skarab/connector';
 import type { Position } from './offsets.ts';
 
 export type Receipt = Pick<Position, 'logId' | 'firstOffset' | 'nextOffset'>;
@@ -14,14 +15,17 @@ type Entry = readonly [branch: string, logId: string, firstOffset: number, nextO
 const MAX_LENGTH = 4000;
 
 export class Receipts {
+  /** Whether a tool or another sink has committed the offset, so that it is unknown what the tables have received. */
+  readonly isErased: boolean;
   readonly #byTable: Map<string, Entry>;
 
   /** @throws NewerFormatError */
-  constructor(metadata = '') {
+  constructor({ offset = 0, metadata = '' }: Partial<LogPosition> = {}) {
     const isOurs = metadata.startsWith('{"icebergTables":');
     const stored = isOurs
       ? parseVersioned<{ icebergTables: object }>('iceberg-receipts', metadata, "the group's offset")
       : undefined;
+    this.isErased = !isOurs && offset > 0;
     this.#byTable = new Map(Object.entries(stored?.icebergTables ?? {}));
   }
 

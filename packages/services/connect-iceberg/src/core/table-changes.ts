@@ -3,7 +3,7 @@
  */
 import { RECREATED } from '@skarab/connect-plugins/debezium';
 import { DataError, type Field, type Properties, type Schema } from '@skarab/connector';
-import { backfillProperty } from './backfill.ts';
+import { backfillProperty, hasBackfill, readBackfills } from './backfill.ts';
 import { type Change, keyFieldsOf } from './changes.ts';
 import { typeOfSchema, typeOfValue } from './column-types.ts';
 import {
@@ -19,7 +19,7 @@ import { type ColumnFinder, createFinder } from './row-converter.ts';
 import { evolveColumns } from './schema-evolution.ts';
 import { findKey, TableLayout, type TableRules } from './table-layout.ts';
 import { type Column, childrenOf } from './types.ts';
-import { WARNING } from './warnings.ts';
+import { columnWarning } from './warnings.ts';
 
 /** @throws DataError */
 export function defineTable(change: Change, rules: TableRules, given: Properties): TableDefinition {
@@ -85,10 +85,7 @@ export function planEvolution(
   for (const column of added.filter(({ id }) => sources.has(id))) {
     const source = sources.get(column.id)!;
     const backfill = column.id > table['last-column-id'] ? backfillProperty(column, source, change.lsn) : undefined;
-    if (backfill !== undefined && lost === undefined) Object.assign(properties, backfill);
-    else
-      properties[`${WARNING}column-${column.id}`] =
-        `The values of the column ${column.name} in earlier rows are unknown, and so are its unchanged TOAST values${lost ? `, because it may be the renamed column ${lost.name}` : ''}. Take an incremental snapshot at the source, and then clear this warning.`;
+    Object.assign(properties, backfill !== undefined && lost === undefined ? backfill : columnWarning(column, lost));
   }
 
   const schema = { ...current, 'schema-id': Math.max(...table.schemas.map((one) => one['schema-id'])) + 1, fields };
@@ -99,6 +96,19 @@ export function planEvolution(
   ];
   checkFit(updates.reduce(applyUpdate, table), change, rules);
   return updates;
+}
+
+/**
+ * Returns the columns that the source has added with a value for its existing rows, but that the table already had. The
+ * earlier rows have null in them.
+ */
+export function findUnfilledColumns({ columns, find, table }: TableLayout, change: Change, previous: Schema): Column[] {
+  const had = sourceFields({ ...change, rowSchema: previous }, columns, find);
+  const [sources, backfills] = [sourceFields(change, columns, find), readBackfills(columns, table.properties)];
+  return columns.filter((column) => {
+    const source = sources.get(column.id);
+    return source !== undefined && !had.has(column.id) && !backfills.has(column.id) && hasBackfill(source);
+  });
 }
 
 function columnsOf({ row, rowSchema }: Change, isOptional: boolean): readonly Column[] {

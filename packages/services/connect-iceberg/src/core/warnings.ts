@@ -1,6 +1,7 @@
 /** The table properties that say why a table may differ from its source. The task's status shows them. */
 import type { PartitionOffset, PositionReset, Properties } from '@skarab/connector';
 import { partitionKey } from './offsets.ts';
+import type { Column } from './types.ts';
 
 export const WARNING = 'skarab.connect.warning.';
 
@@ -17,6 +18,10 @@ export const ROLLED_BACK = warning(
   'It was rolled back or replaced, and lacks records that the sink had committed.',
 );
 export const REJECTED = warning('rejected', 'It lacks a change that was rejected; see the log or the DLQ.');
+export const RESTORED = warning(
+  'restore',
+  'It was restored and refilled. If its topic is compacted and the backup is older than delete.retention.ms, deleted rows are back.',
+);
 
 export const describeReset = (reset: PositionReset): string => `${partitionKey(reset)} ${RESETS[reset.reason]}.`;
 export const resetWarning = (reset: PositionReset): Properties => warning(reset.reason, describeReset(reset));
@@ -25,4 +30,11 @@ export const gapWarning = (start: PartitionOffset): Properties =>
   warning(
     'gap',
     `It lacks records of ${partitionKey(start)} before the offset ${start.offset}, as after a drop, a restore or retention.`,
+  );
+
+/** `lost` is a column that the source has lost at the same time. */
+export const columnWarning = ({ id, name }: Column, lost?: Column): Properties =>
+  warning(
+    `column-${id}`,
+    `The values of the column ${name} in earlier rows are unknown, and so are its unchanged TOAST values${lost ? `, because it may be the renamed column ${lost.name}` : ''}. Take an incremental snapshot at the source, and then clear this warning.`,
   );

@@ -4,9 +4,10 @@
  * A refill has no state of its own. The task seeks back and lowers the receipt, and the group stores both in one offset
  * commit. If the task dies before that, the next one finds the same loss. The other tables skip the records.
  */
-import type { LogPosition, TopicPartition } from '@skarab/connector';
+import type { LogPosition, Properties, TopicPartition } from '@skarab/connector';
 import { beganEmpty, logKey, type Position, partitionKey, positionsByLog } from '../core/offsets.ts';
 import { type Receipt, Receipts } from '../core/receipts.ts';
+import { gapWarning, RESTORED } from '../core/warnings.ts';
 import type { Table } from '../table/table.ts';
 import type { TaskContext } from './task-context.ts';
 
@@ -26,8 +27,7 @@ interface AssignmentDependencies {
   readonly clusterId: string;
   /** Returns undefined if the configuration no longer has this table. */
   tableOf(name: string): Table | undefined;
-  /** Called if a refill cannot bring back the records before `start`. */
-  onGap(table: Table, start: LogPosition): void;
+  warn(table: Table, warning: Properties): void;
 }
 
 export class Assignment {
@@ -53,7 +53,7 @@ export class Assignment {
     const committed = new Map((await context.committedOffsets(partitions)).map((one) => [partitionKey(one), one]));
     const added = partitions.map((one) => ({
       ...one,
-      receipts: new Receipts(committed.get(partitionKey(one))?.metadata),
+      receipts: new Receipts(committed.get(partitionKey(one))),
     }));
     const seeks = new Map<string, LogPosition>();
 
@@ -85,6 +85,10 @@ export class Assignment {
     }
   }
 
+  hasReceipt({ name, config }: Table): boolean {
+    return this.#partitions.values().some(({ receipts }) => receipts.get(name, config.branch) !== undefined);
+  }
+
   /** If this is true, the task must have its partitions assigned again. */
   needsRefill(table: Table): boolean {
     return this.#findLosses(table, [...this.#partitions.values()]).length > 0;
@@ -100,7 +104,7 @@ export class Assignment {
     const positions = view && positionsByLog(view.offsets);
     return partitions.flatMap((assigned) => {
       const receipt = assigned.receipts.get(name, config.branch);
-      if (receipt === undefined) return [];
+      if (receipt === undefined || receipt.firstOffset === receipt.nextOffset) return [];
       const position = positions?.get(logKey({ ...assigned, ...receipt }));
       const isLost =
         position === undefined
@@ -112,7 +116,7 @@ export class Assignment {
 
   /** Returns the first record to write again, or undefined if its topic has been deleted since. */
   async #beginRefill(table: Table, { assigned, receipt, position }: Loss): Promise<LogPosition | undefined> {
-    const { context, clusterId, onGap } = this.#dependencies;
+    const { context, clusterId, warn } = this.#dependencies;
     const earliest = await context.logStart(assigned);
     assigned.receipts.set(table.name, table.config.branch, position);
     if (earliest === undefined || (earliest.topicId ?? clusterId) !== receipt.logId) return undefined;
@@ -121,7 +125,16 @@ export class Assignment {
     const start = { ...earliest, offset: Math.max(wanted, earliest.offset) };
     // Another sink may have written the records before our first one.
     const neededOffset = position === undefined && !context.settings['iceberg.tables.route-field'] ? 0 : wanted;
-    if (start.offset > neededOffset) onGap(table, start);
+    if (start.offset > neededOffset) {
+      warn(table, gapWarning(start));
+      // A table that does not exist yet cannot store the warning, so a receipt without records remembers the gap.
+      assigned.receipts.set(table.name, table.config.branch, {
+        ...receipt,
+        firstOffset: start.offset,
+        nextOffset: start.offset,
+      });
+    }
+    if (position !== undefined && table.config.upserts) warn(table, RESTORED);
     context.logger.warn({ table: table.name, ...start }, 'the table was dropped or restored, and is being refilled');
     return start;
   }

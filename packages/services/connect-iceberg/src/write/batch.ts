@@ -6,6 +6,7 @@ import type { Properties, RecordOrigin } from '@skarab/connector';
 import type { Change } from '../core/changes.ts';
 import {
   advance,
+  beganEmpty,
   covers,
   encodeOffsets,
   isRolledBack,
@@ -33,6 +34,8 @@ export class Batch {
   readonly base: ReadonlyMap<string, Position>;
   /** The positions after the batch's records, and the offset of the first of them. */
   readonly moved = new Map<string, { readonly position: Position; readonly startOffset: number }>();
+  /** Whether the branch had no rows before the connector's first commit. */
+  readonly beganEmpty: boolean;
   recordCount = 0;
   readonly #context: TaskContext;
   readonly #table: Table;
@@ -44,6 +47,7 @@ export class Batch {
     this.layout = layout;
     this.files = new DataFiles(view, layout);
     this.base = positionsByLog(view.offsets);
+    this.beganEmpty = beganEmpty(view.offsets, view.head);
     this.#context = context;
     this.#table = table;
     this.#clusterId = clusterId;

@@ -12,9 +12,9 @@ import {
 import { isTransient } from '../catalog/catalog.ts';
 import type { Change } from '../core/changes.ts';
 import { isRolledBack } from '../core/offsets.ts';
-import { defineTable, planEvolution } from '../core/table-changes.ts';
+import { defineTable, findUnfilledColumns, planEvolution } from '../core/table-changes.ts';
 import { TableLayout } from '../core/table-layout.ts';
-import { gapWarning, ROLLED_BACK, WARNING } from '../core/warnings.ts';
+import { columnWarning, gapWarning, ROLLED_BACK, WARNING } from '../core/warnings.ts';
 import { MissingFileError } from '../files/storage.ts';
 import { ObsoleteError, type Table } from '../table/table.ts';
 import type { TableView } from '../table/table-view.ts';
@@ -48,7 +48,6 @@ export class TableSink {
   #checked = new WeakSet<Schema>();
   #lastWrite: Pick<Change, 'rowSchema' | 'isCdc'> | undefined;
   #lastError: Error | undefined;
-  #hasCommitted = false;
   #hasEvolved = false;
   #hasLoggedField = false;
   #missingUntilMs = Number.NEGATIVE_INFINITY;
@@ -67,8 +66,9 @@ export class TableSink {
 
   /** The reasons why the table may differ from its source. */
   get warnings(): string[] {
-    const { view, config } = this.table;
-    if (!view?.offsets.commitCount && this.#hasCommitted) return ['It has been dropped.'];
+    const [{ view, config, isLoaded }, { assignment, context }] = [this.table, this.#dependencies];
+    const isExpected = !context.settings['iceberg.tables.dynamic-enabled'] && assignment.hasReceipt(this.table);
+    if (isLoaded && isExpected && !view?.offsets.commitCount) return ['It has been dropped.'];
     const all = {
       ...view?.properties,
       ...this.#warnings,
@@ -119,7 +119,6 @@ export class TableSink {
     const { metadata } = await this.#orDrop(batch.commit(this.#warnings));
     for (const { position } of batch.moved.values())
       this.#dependencies.assignment.receiptsOf(position)?.set(this.table.name, this.table.config.branch, position);
-    this.#hasCommitted = true;
     const isBehind = metadata['last-column-id'] > batch.layout.table['last-column-id'];
     this.#dependencies.onCommitted(this.table, batch.recordCount, this.#hasEvolved || isBehind);
     [this.#warnings, this.#hasEvolved] = [{}, false];
@@ -145,8 +144,15 @@ export class TableSink {
     }
 
     batch.add(change, row);
-    if (row !== undefined) this.#lastWrite = { rowSchema, isCdc: change.isCdc === true };
+    if (row !== undefined) this.#onWritten(batch.layout, change);
     return true;
+  }
+
+  #onWritten(layout: TableLayout, change: Change): void {
+    const [{ rowSchema, isCdc = false }, previous] = [change, this.#lastWrite?.rowSchema];
+    this.#lastWrite = { rowSchema, isCdc };
+    if (!isCdc || previous === undefined || previous === rowSchema) return;
+    for (const column of findUnfilledColumns(layout, change, previous)) this.warn(columnWarning(column));
   }
 
   async #prepareAndAdd(change: Change): Promise<void> {
@@ -218,14 +224,15 @@ export class TableSink {
     );
   }
 
-  #findGaps({ moved, base }: Batch): void {
+  #findGaps({ moved, base, beganEmpty }: Batch): void {
     const { context, assignment } = this.#dependencies;
-    const needsAll = this.#lastWrite?.isCdc && !context.settings['iceberg.tables.route-field'];
+    const isRouted = Boolean(context.settings['iceberg.tables.route-field']);
     for (const [key, { position, startOffset }] of moved) {
-      const stored = base.get(key)?.nextOffset ?? 0;
-      const receipt = assignment.receiptsOf(position)?.get(this.table.name, this.table.config.branch);
+      const [stored, receipts] = [base.get(key)?.nextOffset ?? 0, assignment.receiptsOf(position)];
+      const receipt = receipts?.get(this.table.name, this.table.config.branch);
       const hasLostCommits = receipt?.logId === position.logId && receipt.nextOffset > stored;
-      if (startOffset > stored && (hasLostCommits || (needsAll && !base.has(key))))
+      const needsStart = !isRouted && (this.#lastWrite?.isCdc || (beganEmpty && receipts?.isErased));
+      if (startOffset > stored && (hasLostCommits || (needsStart && !base.has(key))))
         this.warn(gapWarning({ ...position, offset: startOffset }));
     }
   }
@@ -236,8 +243,8 @@ export class TableSink {
       const isLost = cause instanceof MissingFileError && cause.message === this.#lastError?.message;
       this.#lastError = cause;
       if ((isTransient(cause) && !isLost) || this.#dependencies.context.signal.aborted) return this.#drop(cause);
-      this.#failure = new PermanentError(`Cannot commit to ${this.table.name}: ${cause.message}`, { cause });
-      return this.#drop(new RetriableError(this.#failure.message));
+      this.#failure = new PermanentError(`Cannot commit to ${this.table.name}`, { cause });
+      return this.#drop(new RetriableError(`${this.#failure.message}: ${cause.message}`));
     });
   }
 
