@@ -47,6 +47,7 @@ async function startWorker(t: TestContext, root: BareRoot, address: string): Pro
     ...workerProperties(address),
     listeners: url,
     'plugin.path': 'plugins',
+    'connector.data.dir': 'connect',
     'file.connectors.directory': '.',
   });
   const process = root.start(t, ['connect-distributed', file]);
@@ -114,9 +115,23 @@ async function testPipeline(t: TestContext, root: BareRoot, { process, rest }: W
     'flush.size': '1',
   });
 
+  await rest.run('lake', {
+    ...protobuf,
+    'connector.class': 'org.apache.iceberg.connect.IcebergSinkConnector',
+    topics: 'shop.public.orders',
+    'iceberg.tables': 'shop.orders',
+    'iceberg.tables.auto-create-enabled': 'true',
+    'iceberg.tables.upsert-mode-enabled': 'true',
+    'iceberg.control.commit.interval-ms': '100',
+  });
+
+  const commit = join(root.path, 'connect/warehouse/shop/orders/metadata/v2.metadata.json');
+  await process.until(async () => existsSync(commit), 'the Iceberg table has a snapshot', WITHIN_MS);
+  assert.match(readFileSync(commit, 'utf8'), /"total-records":"1"/);
+
   const hasFile = async (): Promise<boolean> => (await s3.keys('topics/shop')).some((key) => key.endsWith('.parquet'));
   await process.until(hasFile, 'the bucket has a Parquet file', WITHIN_MS);
-  for (const name of ['source', 'sink']) await rest.call('DELETE', `/connectors/${name}`);
+  for (const name of ['source', 'sink', 'lake']) await rest.call('DELETE', `/connectors/${name}`);
 
   // The SDK finds these credentials with modules that it loads on demand.
   const env = { AWS_ACCESS_KEY_ID: s3.credentials.accessKeyId, AWS_SECRET_ACCESS_KEY: s3.credentials.secretAccessKey };
@@ -145,7 +160,7 @@ export async function testServices(t: TestContext, root: BareRoot, address: stri
   await t.test('runs plugins in JavaScript and TypeScript from plugin.path', () =>
     testPlugins(root, worker, new Kafka({ bootstrapServers: address })),
   );
-  await t.test('copies a row of PostgreSQL through Protobuf into Parquet on S3', (t) =>
+  await t.test('copies a row of PostgreSQL through Protobuf into Parquet on S3, and into Iceberg', (t) =>
     testPipeline(t, root, worker, address),
   );
   await worker.process.kill();

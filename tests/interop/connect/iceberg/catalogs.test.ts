@@ -1,6 +1,9 @@
 /** Authentication at a REST catalog, its lost responses, and tables in a bucket. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
+import type { TLSSocket } from 'node:tls';
 import { systemRandom } from '@skarab/base';
 import { type Properties, SinkRun, validateConnector } from '@skarab/connector';
 import { until } from '../../../harness/eventually.ts';
@@ -88,6 +91,53 @@ test('Iceberg catalogs', async (t) => {
     };
     await assertWrites('a.b.sigv4', { ...signing, 'rest.secret-access-key': 'secret' });
     assert.match(await problemOf({ ...signing, 'rest.secret-access-key': 'wrong' }), /403/);
+  });
+
+  await t.test('uses mTLS', async () => {
+    const stores = join(import.meta.dirname, '../../../../packages/shared/security/src/tls/testdata');
+    const keystore = join(stores, 'broker-keytool.p12');
+    const uri = await startProxy(
+      t,
+      judges.uri,
+      async ({ socket }, _, forward) => ((socket as TLSSocket).getPeerX509Certificate() ? forward() : denied(403)),
+      { pfx: readFileSync(keystore), passphrase: 'secret1', requestCert: true, rejectUnauthorized: false },
+    );
+    const trusting = {
+      uri,
+      'ssl.truststore.location': join(stores, 'trust.jks'),
+      'ssl.truststore.password': 'secret1',
+    };
+    await assertWrites('db.tls', {
+      ...trusting,
+      'ssl.keystore.location': keystore,
+      'ssl.keystore.password': 'secret1',
+    });
+    assert.match(await problemOf(trusting), /403/);
+    await assert.rejects(write(configOf('db.tls', { uri }), [3]), /certificate/);
+  });
+
+  await t.test('asks a bucket for server-side encryption', async () => {
+    const key = Buffer.alloc(32).toString('base64');
+    for (const [type, suffix, value] of [
+      ['s3', '', 'AES256'],
+      ['kms', '-aws-kms-key-id', key],
+      ['custom', '-customer-key', key],
+    ] as const) {
+      const received = new Set<unknown>();
+      const endpoint = await startProxy(t, '', async ({ headers }) => {
+        received.add(headers[`x-amz-server-side-encryption${suffix}`]);
+        return denied(403);
+      });
+      await problemOf({
+        warehouse: 's3://lake',
+        ...keys,
+        ...server,
+        's3.endpoint': endpoint,
+        's3.sse.type': type,
+        's3.sse.key': key,
+      });
+      assert.deepEqual([...received], [value]);
+    }
   });
 
   for (const status of [undefined, 409, 503])

@@ -1,15 +1,17 @@
 /**
  * Two workers copy a PostgreSQL table and a topic while they are killed and frozen, the catalog loses responses, Java
  * compacts the tables, and topics and tables are recreated. All readers must then find exactly the source's rows.
+ * With an even seed, the broker is the JVM's.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
 import { Kafka } from '@skarab/client';
-import { startBroker } from '@skarab/testing';
-import { eventually, until } from '../../../harness/eventually.ts';
+import { eventually } from '../../../harness/eventually.ts';
+import { requireKafkaJvm, startBrokerProcess } from '../../../harness/kafka-jvm/jvm.ts';
 import { startPostgres } from '../../../harness/postgres/postgres.ts';
 import { SEED } from '../../../harness/seeds.ts';
+import { skarab } from '../../harness.ts';
 import { sourceConfig, startWorker } from '../postgres/pipeline.ts';
 import { CREATE, write } from '../postgres/workload.ts';
 import { startProxy } from './catalog-proxy.ts';
@@ -19,8 +21,10 @@ const [COPY, EVENTS] = ['lake.shop_public_t', 'lake.renamed'];
 
 test(`the tables equal PostgreSQL and the topic after faults, seed ${SEED}`, async (t) => {
   const [judges, postgres, random] = [await startJudges(t), await startPostgres(t), seededRandom(SEED)];
-  if (judges === undefined || postgres === undefined) return;
-  await using broker = await startBroker({ config: { 'num.partitions': 2 } });
+  const distribution = SEED % 2 === 0 ? await requireKafkaJvm(t) : skarab;
+  if (judges === undefined || postgres === undefined || distribution === undefined) return;
+  const broker = await startBrokerProcess(distribution, { properties: { 'num.partitions': '2' } });
+  t.after(() => broker.kill());
   const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers });
   await using admin = kafka.admin();
   for (const name of ['a', 'b', 'shop.public.t']) await admin.ensureTopic({ name, partitions: 2 });
@@ -175,23 +179,20 @@ test(`the tables equal PostgreSQL and the topic after faults, seed ${SEED}`, asy
     await assertEqual();
   });
 
-  await step('a dropped table, which is reported and then refilled', async () => {
+  await step('a table that is dropped during a commit, and while its connector is stopped', async () => {
     const { rest } = workers[0];
-    // The task fails if it needs a TOAST value of the dropped table first.
-    const isReported = async () =>
-      /may differ|has no row with its key/.test(JSON.stringify(await rest.call('GET', '/connectors/copy/status')));
-    assert.equal(await isReported(), false);
     await duringCommit(() => judges.java({ action: 'drop', table: COPY }));
     await change();
-    await until(isReported);
+    await assertEqual();
 
     await rest.call('PUT', '/connectors/copy/stop');
     await eventually(() => rest.reaches('copy', 'STOPPED', 0));
     await judges.java({ action: 'drop', table: COPY });
-    await eventually(() => rest.call('DELETE', '/connectors/copy/offsets'));
     await rest.call('PUT', '/connectors/copy/resume');
     await assertEqual();
-    assert.equal(await isReported(), false);
+    await eventually(async () =>
+      assert.doesNotMatch(JSON.stringify(await rest.call('GET', '/connectors/copy/status')), /trace/),
+    );
   });
 
   await step('filters', async () => {

@@ -113,6 +113,12 @@ test('Iceberg tables', async (t) => {
       },
     );
 
+  await t.test("DuckDB misses the end of 1969 in the files of Iceberg's own library too", async () => {
+    const table = `${directory}/types/snappy`;
+    await java({ action: 'compact', table });
+    await assertRows(table, [], ['seen', '=', COLUMNS['seen']![3]![0]!], ['DuckDB']);
+  });
+
   for (const [type, catalog] of Object.entries({ rest, hadoop })) {
     const nameOf = (name: string): string => (type === 'rest' ? `rest.${name}` : `${directory}/hadoop/${name}`);
 

@@ -97,10 +97,9 @@ test("takes over from Iceberg's sink, writes the same table as that, and notices
 
   await rest.call('PUT', '/connectors/ours/stop');
   await rest.reaches('ours', 'STOPPED', 0);
+  await rest.call('PATCH', '/connectors/ours/offsets', await rest.call('GET', '/connectors/ours/offsets'));
   await rm(ours, { recursive: true });
   await produce();
   await rest.call('PUT', '/connectors/ours/resume');
-  await eventually(async () =>
-    assert.match(JSON.stringify(await rest.call('GET', '/connectors/ours/status')), /may differ/),
-  );
+  await eventually(async () => assert.equal(await countIn(ours), count));
 });

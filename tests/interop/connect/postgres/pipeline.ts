@@ -30,7 +30,7 @@ export function sourceConfig(
 export async function startWorker(
   t: TestContext,
   implementation: 'debezium' | 'skarab',
-  broker: TestBroker,
+  broker: Pick<TestBroker, 'bootstrapServers'>,
   more: Readonly<Record<string, string>> = {},
 ): Promise<WorkerProcess | undefined> {
   const properties = { ...workerProperties(broker.bootstrapServers), ...more };
