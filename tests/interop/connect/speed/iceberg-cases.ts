@@ -2,13 +2,16 @@
 import { mkdtempDisposable, readdir, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { foregroundClock, systemRandom } from '@skarab/base';
 import { cpuSecondsOf, resetPeak, residentOf } from '@skarab/bench';
-import { SinkRun } from '@skarab/connector';
+import { type Properties, SinkRun } from '@skarab/connector';
 import { until } from '../../../harness/eventually.ts';
 import { CREATING, sink } from '../iceberg/judges.ts';
 import { type ConnectCase, remove } from './measure.ts';
 import { produceRows } from './sink-cases.ts';
+
+const SAMPLES = 19;
 
 const configOf = (warehouse: string) => ({
   ...CREATING,
@@ -27,6 +30,7 @@ async function rowsIn(warehouse: string): Promise<number> {
 const appends: ConnectCase = {
   name: 'iceberg-sink',
   about: "appends with a commit every 5 s, beside Apache Iceberg's sink 1.12; neither maintains the table",
+  warmUpMs: 150_000,
   async run(stage, worker, name) {
     await using warehouse = await mkdtempDisposable(join(tmpdir(), 'warehouse-'));
     for (const topic of [name, 'control-iceberg']) await stage.admin.ensureTopic({ name: topic, partitions: 1 });
@@ -63,13 +67,13 @@ const appends: ConnectCase = {
 };
 
 /** The date advances by the default commit interval with each commit, so that snapshots expire as in production. */
-async function timeCommits(count: number) {
-  await using warehouse = await mkdtempDisposable(join(tmpdir(), 'warehouse-'));
+async function startTable(cleanUp: AsyncDisposableStack) {
+  const { path } = cleanUp.use(await mkdtempDisposable(join(tmpdir(), 'warehouse-')));
   const [times, startMs] = [[] as number[], Date.now()];
   const clock = { ...foregroundClock, nowMs: () => startMs + 300_000 * times.length };
-  await using run = await SinkRun.start(sink, configOf(warehouse.path), { clock, random: systemRandom });
+  const run = cleanUp.use(await SinkRun.start(sink, configOf(path), { clock, random: systemRandom }));
 
-  while (times.length < count) {
+  const commit = async (): Promise<void> => {
     const records = Array.from({ length: 10 }, (_, index) => ({
       topic: 't',
       value: { id: 10 * times.length + index },
@@ -78,24 +82,64 @@ async function timeCommits(count: number) {
     await run.put(records);
     await run.flush(true);
     times.push(performance.now() - beforeMs);
-    await until(() => run.metrics.get('iceberg_sink_maintenance_active')!() === 0);
-  }
-
-  const median = (some: number[]): number => some.sort((a, b) => a - b)[some.length >> 1]!;
-  return {
-    'ms for the 10th commit': median(times.slice(1, 20)),
-    'ms for the last commit': median(times.slice(-19)),
-    files: (await readdir(warehouse.path, { recursive: true })).length,
+    while (run.metrics.get('iceberg_sink_maintenance_active')!() === 1) await sleep(1);
   };
+  return { path, commit, medianMs: () => times.slice(-SAMPLES).sort((a, b) => a - b)[SAMPLES >> 1]! };
 }
 
+let oldTable: Awaited<ReturnType<typeof startTable>>;
+
+/** A new table takes turns with the old one, so that both have the same warm code and the same noise. */
 const commits: ConnectCase = {
   name: 'iceberg-commits',
-  about: '10,000 commits of ten rows by a task without a worker; each time is the median of 19 consecutive commits',
+  about: 'commits of ten rows by a task without a worker; each time is the median of 19 consecutive commits',
   isOursOnly: true,
   isWarm: true,
-  prepare: async () => void (await timeCommits(300)),
-  run: ({ count }) => timeCommits(count / 30),
+  async prepare({ count, cleanUp, progress }) {
+    oldTable = await startTable(cleanUp);
+    for (let done = 1; done <= count / 30; done++) {
+      await oldTable.commit();
+      if (done % 1000 === 0) progress.print(`${done} commits`);
+    }
+  },
+  async run() {
+    await using cleanUp = new AsyncDisposableStack();
+    const newTable = await startTable(cleanUp);
+    for (let i = 0; i < SAMPLES; i++) for (const table of [newTable, oldTable]) await table.commit();
+    return {
+      'ms for the 10th commit': newTable.medianMs(),
+      'ms for the 10,000th commit': oldTable.medianMs(),
+      'files after 10,000 commits': (await readdir(oldTable.path, { recursive: true })).length,
+    };
+  },
 };
 
-export const icebergCases: readonly ConnectCase[] = [appends, commits];
+const upserts: ConnectCase = {
+  name: 'iceberg-upserts',
+  about: 'one commit of 1,000 scattered integer keys to a table with 3 million rows, by a task without a worker',
+  isOursOnly: true,
+  isWarm: true,
+  async run({ count }) {
+    await using warehouse = await mkdtempDisposable(join(tmpdir(), 'warehouse-'));
+    const start = (more: Properties) =>
+      SinkRun.start(sink, { ...configOf(warehouse.path), ...more }, { random: systemRandom });
+    const recordsOf = (topic: string, idOf: (index: number) => number) =>
+      Array.from({ length: 1000 }, (_, index) => ({ topic, value: { id: idOf(index) } }));
+    const rowCount = 10 * count;
+
+    await using load = await start({});
+    for (let first = 0; first < rowCount; first += 1000) await load.put(recordsOf('load', (index) => first + index));
+    await load.flush(true);
+
+    await using run = await start({
+      'iceberg.tables.upsert-mode-enabled': 'true',
+      'iceberg.tables.default-id-columns': 'id',
+    });
+    await run.put(recordsOf('changes', (index) => (index * rowCount) / 1000));
+    const startMs = performance.now();
+    await run.flush(true);
+    return { 'searched rows/s': (1000 * rowCount) / (performance.now() - startMs) };
+  },
+};
+
+export const icebergCases: readonly ConnectCase[] = [appends, commits, upserts];

@@ -58,6 +58,8 @@ const stage: Stage = {
   distantServers: cleanUp.use(await startDistantLink(broker.listenerPorts['DISTANT']!, 100)).address,
   postgres: cleanUp.use(await Postgres.create(software.postgres15)),
   s3: () => (s3 ??= startS3Server(software.weed)),
+  cleanUp,
+  progress,
   count: options.isQuick ? 30_000 : 300_000,
 };
 await stage.postgres.query('create publication everything for all tables');
@@ -122,7 +124,7 @@ async function measure(title: string, one: ConnectCase): Promise<void> {
   await one.prepare?.(stage);
   for (const system of one.isWarm || options.isQuick ? [] : names) {
     progress.print(`warming up ${system}`);
-    const endMs = performance.now() + (system === 'jvm' ? warmUpMs : 0);
+    const endMs = performance.now() + (system === 'jvm' ? (one.warmUpMs ?? warmUpMs) : 0);
     do await run(system);
     while (performance.now() < endMs);
     if (system === 'jvm') warmUpMs = WARM_UP_MS;

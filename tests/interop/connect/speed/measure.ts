@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cpuSecondsOf, type Results, resetPeak, residentOf } from '@skarab/bench';
 import type { Admin, Kafka } from '@skarab/client';
+import type { Progress } from '@skarab/command-line';
 import type { WorkerProcess } from '../../../harness/connect/worker-process.ts';
 import type { Postgres } from '../../../harness/postgres/postgres.ts';
 import type { S3Server } from '../../../harness/s3/s3-server.ts';
@@ -14,6 +15,9 @@ export interface Stage {
   readonly distantServers: string;
   readonly postgres: Postgres;
   readonly s3: () => Promise<S3Server>;
+  /** Disposed of when the benchmark ends. */
+  readonly cleanUp: AsyncDisposableStack;
+  readonly progress: Progress;
   /** How many rows or records a run moves. */
   readonly count: number;
 }
@@ -25,6 +29,8 @@ export interface ConnectCase {
   readonly isOursOnly?: true;
   /** Whether the case before it has warmed up the same code. */
   readonly isWarm?: true;
+  /** How long the JVM warms up, if it needs longer than in the other cases. */
+  readonly warmUpMs?: number;
   prepare?(stage: Stage): Promise<void>;
   /** `name` is new for each run, and serves for its connector, slot and topics. */
   run(stage: Stage, worker: WorkerProcess, name: string): Promise<Results>;
