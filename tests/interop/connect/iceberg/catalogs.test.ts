@@ -140,15 +140,18 @@ test('Iceberg catalogs', async (t) => {
     }
   });
 
-  for (const status of [undefined, 409, 503])
-    await t.test(`commits once if a successful commit gets ${status ?? 'no response'}`, async () => {
-      const uri = await startProxy(t, judges.uri, async (_, body, forward) => {
-        const response = await forward();
-        if (!body.includes('add-snapshot')) return response;
-        return status === undefined ? undefined : denied(status);
-      });
-      await assertWrites(`db.lost_${status}`, { uri });
-    });
+  for (const status of [undefined, 200, 409, 503])
+    await t.test(
+      `commits once if a successful commit gets ${status ? `a proxy's ${status}` : 'no response'}`,
+      async () => {
+        const uri = await startProxy(t, judges.uri, async (_, body, forward) => {
+          const response = await forward();
+          if (!body.includes('add-snapshot')) return response;
+          return status === undefined ? undefined : new Response('<html>', { status });
+        });
+        await assertWrites(`db.lost_${status}`, { uri });
+      },
+    );
 
   await t.test('a table that is recreated during a commit gets no file of the old one', async () => {
     const uri = await startProxy(t, judges.uri, async (_, body, forward) => {

@@ -16,6 +16,7 @@ export class RestClient {
   readonly #sign: Signer | undefined;
   readonly #headers: Readonly<Record<string, string>>;
   readonly #tokens: AccessTokens | undefined;
+  #hasSucceeded = false;
 
   private constructor(context: Context, http: HttpClient, sign: Signer | undefined) {
     const config = catalogProperties(context);
@@ -82,11 +83,17 @@ export class RestClient {
     }
 
     const [{ status }, parsed] = [response, parseBody(response)];
-    if (response.ok && parsed !== undefined) return parsed as Body;
+    if (response.ok && parsed !== undefined) {
+      this.#hasSucceeded = true;
+      return parsed as Body;
+    }
+
     const reason = `${status} ${String(parsed?.error?.message ?? parsed?.message ?? 'without a JSON message').slice(0, 500)}`;
     if (expected?.test(reason)) return undefined;
     const message = `The catalog has responded to ${text ? 'POST' : 'GET'} ${url.pathname} with ${reason}`;
-    if (status >= 500 || status === 408 || status === 429) throw new RetriableError(message);
+    // An ingress responds like this while the catalog is being redeployed.
+    const isFromProxy = this.#hasSucceeded && parsed === undefined && (response.ok || status === 404);
+    if (isFromProxy || status >= 500 || status === 408 || status === 429) throw new RetriableError(message);
     throw new PermanentError(
       [...UNAUTHENTICATED, 403].includes(status) ? `${message}. Check the credentials and their permissions.` : message,
     );
