@@ -133,7 +133,9 @@ function declarationOf(name: string): PluginSetting | undefined {
 
 function adviceFor(name: string): string {
   if (name.startsWith('iceberg.hadoop')) return 'Configure a bucket with iceberg.catalog.s3.*.';
-  const meant = nearest(name.replace('s3.region', 'client.region'), Object.keys(icebergSettings), 3);
+  if (name.startsWith('iceberg.catalog.table-')) return 'Use iceberg.tables.auto-create-props.*.';
+  const likely = name.replace('s3.region', 'client.region').replace(/tables\.(?=id-|partition-|commit-)/, '$&default-');
+  const meant = nearest(likely, Object.keys(icebergSettings), 3);
   return meant === undefined ? 'Remove it.' : `Did you mean ${meant}?`;
 }
 

@@ -70,6 +70,18 @@ test('the status says, also after a restart, if retention has deleted records th
   );
 });
 
+for (const isTakeover of [false, true])
+  test(`a refill from a later offset than 0 ${isTakeover ? 'warns after' : 'is complete without'} a takeover`, async (t) => {
+    const lake = new Lake(t);
+    if (isTakeover) await commit(await lake.start({ name: 'other' }), events(0, 5));
+    const first = await lake.start();
+    await commit(first, events(5, 6));
+    lake.drop();
+    const { run, offset } = await restart(lake, {}, { committed: await first.flush() });
+    await commit(run, events(offset!, 6));
+    assert.deepEqual([await lake.ids(), run.stalls.has('incomplete')], [[5], isTakeover]);
+  });
+
 test('remembers the loss of a table whose records have all expired', async (t) => {
   const lake = new Lake(t);
   const { run: first } = await restart(lake, {}, { ...(await writeAndLose(lake)), logStartOffset: 2 });
@@ -119,7 +131,7 @@ for (const [reason, settings] of Object.entries({
 test('a restarted task knows a table that a transform has named', async (t) => {
   const lake = new Lake(t, { 'iceberg.tables': `db.\${topic}` });
   const receipts = new Receipts();
-  receipts.set('db.renamed', 'main', { logId: 'test', firstOffset: 0, nextOffset: 2 });
+  receipts.set('db.renamed', 'main', { logId: 'test', beganEmpty: true, firstOffset: 0, nextOffset: 2 });
   const committed = [{ ...PARTITION, offset: 2, metadata: receipts.encode() }];
   assert.equal((await restart(lake, {}, { committed })).offset, 0);
 });
@@ -134,7 +146,7 @@ test('a task that only skips records still commits their receipt', async (t) => 
 test("receipts fit into the group's metadata, and a newer format is rejected", () => {
   const receipts = new Receipts({ metadata: 'of another tool' });
   for (const id of range(0, 500))
-    receipts.set(`db.table_${id}`, 'main', { logId: 'a', firstOffset: 0, nextOffset: id });
+    receipts.set(`db.table_${id}`, 'main', { logId: 'a', beganEmpty: true, firstOffset: 0, nextOffset: id });
   assert.deepEqual([receipts.encode().length < 4096, receipts.tables.at(-1)], [true, 'db.table_499']);
   const { json, message } = newerVersionOf('iceberg-receipts');
   assert.throws(() => new Receipts({ metadata: json(receipts.encode()) }), message);

@@ -153,6 +153,7 @@ test('rewrites the existing rows for a new column with a default, even without m
 for (const [ddl, columns] of Object.entries({
   'a renamed column': { w: text },
   'a volatile default': { v: text, w: { ...text, parameters: { [BACKFILL]: 'unknown' } } },
+  'a new column in Protobuf': { v: text, w: { ...text, parameters: { 'io.confluent.connect.protobuf.Tag': '3' } } },
   'a recreated column': { v: { ...text, parameters: { [RECREATED]: '3' } } },
 }))
   test(`the status says that earlier rows are unknown after ${ddl}`, async (t) => {

@@ -24,15 +24,19 @@ const propertyOf = ({ id }: Column): string => `skarab.connect.backfill.${id}`;
 /** Debezium's stand-ins for the computed default of a time or a UUID. */
 const COMPUTED = /^(0|1970-01-01(T00:00:00(\.0+)?)?Z?|0{8}(-0{4}){3}-0{12})$/;
 
-/** Whether the rows from before a column have a value other than null in it. */
-export function hasBackfill({ parameters, defaultValue }: Schema): boolean {
-  const stated = parameters?.[BACKFILL];
-  return stated === undefined ? defaultValue !== undefined : stated !== 'null';
+/** ProtobufConverter, which gives each field a tag, drops both the default and the source's statement about it. */
+const statementOf = ({ parameters = {} }: Schema): string | undefined =>
+  parameters[BACKFILL] ?? ('io.confluent.connect.protobuf.Tag' in parameters ? 'unknown' : undefined);
+
+/** Whether the rows from before a column may have a value other than null in it. */
+export function hasBackfill(schema: Schema): boolean {
+  const stated = statementOf(schema);
+  return stated === undefined ? schema.defaultValue !== undefined : stated !== 'null';
 }
 
 /** Returns the property for a new column, no property if the value is null, or undefined if the value is unknown. */
 export function backfillProperty(column: Column, schema: Schema, lsn: bigint | undefined): Properties | undefined {
-  const stated = schema.parameters?.[BACKFILL];
+  const stated = statementOf(schema);
   if (!hasBackfill(schema)) return {};
   const hex = stated === 'unknown' ? undefined : encodeValue(column.type, schema, stated?.slice(1));
   const { version } = FORMATS['iceberg-backfill'];

@@ -8,8 +8,12 @@ import { FORMATS, parseVersioned } from '@skarab/base';
 import type { LogPosition } from '@skarab/connector';
 import type { Position } from './offsets.ts';
 
-export type Receipt = Pick<Position, 'logId' | 'firstOffset' | 'nextOffset'>;
-type Entry = readonly [branch: string, logId: string, firstOffset: number, nextOffset: number];
+export interface Receipt extends Pick<Position, 'logId' | 'firstOffset' | 'nextOffset'> {
+  /** If false, another sink may have written the records before the first offset. */
+  readonly beganEmpty: boolean;
+}
+
+type Entry = readonly [branch: string, logId: string, firstOffset: number, nextOffset: number, beganEmpty: boolean];
 
 /** Brokers accept 4,096 characters by default. The oldest receipts are left out. */
 const MAX_LENGTH = 4000;
@@ -35,14 +39,16 @@ export class Receipts {
 
   get(table: string, branch: string): Receipt | undefined {
     const entry = this.#byTable.get(table);
-    return entry?.[0] === branch ? { logId: entry[1], firstOffset: entry[2], nextOffset: entry[3] } : undefined;
+    if (entry?.[0] !== branch) return undefined;
+    const [, logId, firstOffset, nextOffset, beganEmpty] = entry;
+    return { logId, firstOffset, nextOffset, beganEmpty };
   }
 
   /** Without a receipt, it forgets the table. */
   set(table: string, branch: string, receipt: Receipt | undefined): void {
     this.#byTable.delete(table);
     if (receipt === undefined) return;
-    this.#byTable.set(table, [branch, receipt.logId, receipt.firstOffset, receipt.nextOffset]);
+    this.#byTable.set(table, [branch, receipt.logId, receipt.firstOffset, receipt.nextOffset, receipt.beganEmpty]);
     while (this.encode().length > MAX_LENGTH) this.#byTable.delete(this.tables[0]!);
   }
 

@@ -5,7 +5,14 @@
  * commit. If the task dies before that, the next one finds the same loss. The other tables skip the records.
  */
 import type { LogPosition, Properties, TopicPartition } from '@skarab/connector';
-import { beganEmpty, logKey, type Position, partitionKey, positionsByLog } from '../core/offsets.ts';
+import {
+  beganEmpty,
+  logKey,
+  type Position,
+  partitionKey,
+  positionsByLog,
+  type StoredOffsets,
+} from '../core/offsets.ts';
 import { type Receipt, Receipts } from '../core/receipts.ts';
 import { gapWarning, RESTORED } from '../core/warnings.ts';
 import type { Table } from '../table/table.ts';
@@ -77,11 +84,12 @@ export class Assignment {
   }
 
   /** Raises the receipts to a table's positions, which an earlier task may have committed only to the table. */
-  adopt({ name, config }: Table, positions: readonly Position[]): void {
+  adopt({ name, config }: Table, { positions, beganEmpty = false }: StoredOffsets): void {
     for (const position of positions.toReversed()) {
       const receipts = this.receiptsOf(position);
       const { logId = position.logId, nextOffset = 0 } = receipts?.get(name, config.branch) ?? {};
-      if (logId === position.logId && nextOffset < position.nextOffset) receipts?.set(name, config.branch, position);
+      if (logId === position.logId && nextOffset < position.nextOffset)
+        receipts?.set(name, config.branch, { ...position, beganEmpty });
     }
   }
 
@@ -118,13 +126,12 @@ export class Assignment {
   async #beginRefill(table: Table, { assigned, receipt, position }: Loss): Promise<LogPosition | undefined> {
     const { context, clusterId, warn } = this.#dependencies;
     const earliest = await context.logStart(assigned);
-    assigned.receipts.set(table.name, table.config.branch, position);
+    assigned.receipts.set(table.name, table.config.branch, position && { ...receipt, ...position });
     if (earliest === undefined || (earliest.topicId ?? clusterId) !== receipt.logId) return undefined;
 
     const wanted = position?.nextOffset ?? receipt.firstOffset;
     const start = { ...earliest, offset: Math.max(wanted, earliest.offset) };
-    // Another sink may have written the records before our first one.
-    const neededOffset = position === undefined && !context.settings['iceberg.tables.route-field'] ? 0 : wanted;
+    const neededOffset = position === undefined && !receipt.beganEmpty ? 0 : wanted;
     if (start.offset > neededOffset) {
       warn(table, gapWarning(start));
       // A table that does not exist yet cannot store the warning, so a receipt without records remembers the gap.

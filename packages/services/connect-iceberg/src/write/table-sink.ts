@@ -118,7 +118,9 @@ export class TableSink {
     this.#findGaps(batch);
     const { metadata } = await this.#orDrop(batch.commit(this.#warnings));
     for (const { position } of batch.moved.values())
-      this.#dependencies.assignment.receiptsOf(position)?.set(this.table.name, this.table.config.branch, position);
+      this.#dependencies.assignment
+        .receiptsOf(position)
+        ?.set(this.table.name, this.table.config.branch, { ...position, beganEmpty: batch.beganEmpty });
     const isBehind = metadata['last-column-id'] > batch.layout.table['last-column-id'];
     this.#dependencies.onCommitted(this.table, batch.recordCount, this.#hasEvolved || isBehind);
     [this.#warnings, this.#hasEvolved] = [{}, false];
@@ -189,7 +191,7 @@ export class TableSink {
 
   #begin(view: TableView, { record }: Change): Batch {
     const { context, clusterId, assignment } = this.#dependencies;
-    assignment.adopt(this.table, view.offsets.positions);
+    assignment.adopt(this.table, view.offsets);
     this.#checked = new WeakSet();
     this.batch = new Batch(
       context,
