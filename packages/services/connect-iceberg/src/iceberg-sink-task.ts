@@ -162,6 +162,8 @@ export class IcebergSinkTask implements SinkTask {
   async #add(records: readonly SinkRecord[]): Promise<void> {
     const slice = new TimeSlice(this.#context.clock);
     this.#scheduleCommit();
+    // The worker passes the records of one partition at a time.
+    if (records.length > 0) this.#assignment.onRead(records[0]!.origin);
 
     for (const [index, record] of records.entries()) {
       let change: Change | undefined;

@@ -82,6 +82,23 @@ for (const isTakeover of [false, true])
     assert.deepEqual([await lake.ids(), run.stalls.has('incomplete')], [[5], isTakeover]);
   });
 
+test('warns that a refill of upserts may be out of order if the topic has gained partitions', async (t) => {
+  const lake = new Lake(t, UPSERT);
+  const { run } = await restart(lake, {}, { ...(await writeAndLose(lake)), partitionCount: 2 });
+  await commit(run, events(0, 2));
+  assert.match(run.stalls.get('incomplete')!.reason, /gained partitions/);
+});
+
+for (const start of [1, 3])
+  test(`after the group's offsets have expired, a start at ${start} is compared with the table's offset`, async (t) => {
+    const lake = new Lake(t);
+    await commit(await lake.start(), events(0, 2));
+    const run = await lake.start();
+    // The offset 2 is a transaction marker, or a lost record.
+    await commit(run, [...events(start, 2), ...events(3, 4)]);
+    assert.equal(run.stalls.has('incomplete'), start === 3);
+  });
+
 test('remembers the loss of a table whose records have all expired', async (t) => {
   const lake = new Lake(t);
   const { run: first } = await restart(lake, {}, { ...(await writeAndLose(lake)), logStartOffset: 2 });

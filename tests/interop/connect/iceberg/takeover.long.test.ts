@@ -28,7 +28,7 @@ const schema = {
   name: 'Envelope',
 };
 
-test("takes over from Iceberg's sink, writes the same table as that, and notices a drop during a stop", async (t) => {
+test("takes over from Iceberg's sink, writes the same table as that, and refills a table after a drop", async (t) => {
   // Iceberg 1.12 needs a class that Kafka 4.4 has removed.
   const [judges, jvm] = [await startJudges(t), await requireKafkaJvm(t, 'previous')];
   if (judges === undefined || jvm === undefined) return;

@@ -21,15 +21,22 @@ const MAX_LENGTH = 4000;
 export class Receipts {
   /** Whether a tool or another sink has committed the offset, so that it is unknown what the tables have received. */
   readonly isErased: boolean;
+  /** The number of the topic's partitions when a sink with upserts first read it. */
+  partitionCount: number | undefined;
   readonly #byTable: Map<string, Entry>;
 
   /** @throws NewerFormatError */
   constructor({ offset = 0, metadata = '' }: Partial<LogPosition> = {}) {
     const isOurs = metadata.startsWith('{"icebergTables":');
     const stored = isOurs
-      ? parseVersioned<{ icebergTables: object }>('iceberg-receipts', metadata, "the group's offset")
+      ? parseVersioned<{ icebergTables: object; partitionCount?: number }>(
+          'iceberg-receipts',
+          metadata,
+          "the group's offset",
+        )
       : undefined;
     this.isErased = !isOurs && offset > 0;
+    this.partitionCount = stored?.partitionCount;
     this.#byTable = new Map(Object.entries(stored?.icebergTables ?? {}));
   }
 
@@ -55,6 +62,7 @@ export class Receipts {
   encode(): string {
     return JSON.stringify({
       icebergTables: Object.fromEntries(this.#byTable),
+      partitionCount: this.partitionCount,
       version: FORMATS['iceberg-receipts'].version,
     });
   }

@@ -22,6 +22,10 @@ export const RESTORED = warning(
   'restore',
   'It was restored and refilled. If its topic is compacted and the backup is older than delete.retention.ms, deleted rows are back.',
 );
+export const REPARTITIONED = warning(
+  'partitions',
+  'It was refilled from a topic that has gained partitions, so an old change of a key may have replaced a newer one.',
+);
 
 export const describeReset = (reset: PositionReset): string => `${partitionKey(reset)} ${RESETS[reset.reason]}.`;
 export const resetWarning = (reset: PositionReset): Properties => warning(reset.reason, describeReset(reset));

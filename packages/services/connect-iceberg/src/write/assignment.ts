@@ -4,7 +4,7 @@
  * A refill has no state of its own. The task seeks back and lowers the receipt, and the group stores both in one offset
  * commit. If the task dies before that, the next one finds the same loss. The other tables skip the records.
  */
-import type { LogPosition, Properties, TopicPartition } from '@skarab/connector';
+import type { LogPosition, PartitionOffset, Properties, TopicPartition } from '@skarab/connector';
 import {
   beganEmpty,
   logKey,
@@ -14,12 +14,19 @@ import {
   type StoredOffsets,
 } from '../core/offsets.ts';
 import { type Receipt, Receipts } from '../core/receipts.ts';
-import { gapWarning, RESTORED } from '../core/warnings.ts';
+import { gapWarning, REPARTITIONED, RESTORED } from '../core/warnings.ts';
+import { upserts } from '../sink-config.ts';
 import type { Table } from '../table/table.ts';
 import type { TaskContext } from './task-context.ts';
 
 interface Assigned extends TopicPartition {
   readonly receipts: Receipts;
+  /** The group's offset at the time of the assignment. */
+  readonly committedOffset: number | undefined;
+  /** The offset of the first record since then. */
+  readOffset?: number;
+  /** Whether keys may have moved to other partitions. It is known only with upserts. */
+  readonly isRepartitioned: boolean;
 }
 
 interface Loss {
@@ -56,22 +63,18 @@ export class Assignment {
 
   /** Returns the offsets from which partitions must be read again. */
   async add(partitions: readonly TopicPartition[]): Promise<LogPosition[]> {
-    const { context, tableOf } = this.#dependencies;
-    const committed = new Map((await context.committedOffsets(partitions)).map((one) => [partitionKey(one), one]));
-    const added = partitions.map((one) => ({
-      ...one,
-      receipts: new Receipts(committed.get(partitionKey(one))),
-    }));
+    const added = await this.#describe(partitions);
     const seeks = new Map<string, LogPosition>();
 
     for (const name of new Set(added.flatMap(({ receipts }) => receipts.tables))) {
-      const table = tableOf(name);
+      const table = this.#dependencies.tableOf(name);
       if (table === undefined || this.#findLosses(table, added).length === 0) continue;
       // The view may only be out of date. After an error, the table is checked again when it next loads.
       await table.refresh().catch(() => {});
       for (const loss of this.#findLosses(table, added)) {
         const [key, start] = [partitionKey(loss.assigned), await this.#beginRefill(table, loss)];
-        if (start !== undefined && start.offset < (seeks.get(key) ?? committed.get(key)!).offset) seeks.set(key, start);
+        if (start !== undefined && start.offset < (seeks.get(key)?.offset ?? loss.assigned.committedOffset!))
+          seeks.set(key, start);
       }
     }
 
@@ -100,6 +103,34 @@ export class Assignment {
   /** If this is true, the task must have its partitions assigned again. */
   needsRefill(table: Table): boolean {
     return this.#findLosses(table, [...this.#partitions.values()]).length > 0;
+  }
+
+  onRead(origin: PartitionOffset): void {
+    const assigned = this.#partitions.get(partitionKey(origin));
+    if (assigned !== undefined) assigned.readOffset ??= origin.offset;
+  }
+
+  /** Whether the group's offset has expired, and the task has then started beyond a table's position. */
+  hasSkipped(position: Position): boolean {
+    const { committedOffset, readOffset = 0 } = this.#partitions.get(partitionKey(position)) ?? {};
+    return committedOffset === undefined && readOffset > position.nextOffset;
+  }
+
+  async #describe(partitions: readonly TopicPartition[]): Promise<Assigned[]> {
+    const { context } = this.#dependencies;
+    const offsets = new Map((await context.committedOffsets(partitions)).map((one) => [partitionKey(one), one]));
+    const counts = new Map<string, number | undefined>();
+    // An assigned topic may just have been deleted.
+    for (const { topic } of upserts(context) ? partitions : [])
+      if (!counts.has(topic)) counts.set(topic, await context.partitionCount(topic).catch(() => undefined));
+
+    return partitions.map(({ topic, partition }) => {
+      const [committed, count] = [offsets.get(partitionKey({ topic, partition })), counts.get(topic)];
+      const receipts = new Receipts(committed);
+      receipts.partitionCount ??= count;
+      const isRepartitioned = count !== undefined && count > receipts.partitionCount!;
+      return { topic, partition, receipts, committedOffset: committed?.offset, isRepartitioned };
+    });
   }
 
   /** Returns the losses that a refill repairs without duplicating a row. */
@@ -142,6 +173,7 @@ export class Assignment {
       });
     }
     if (position !== undefined && table.config.upserts) warn(table, RESTORED);
+    if (assigned.isRepartitioned) warn(table, REPARTITIONED);
     context.logger.warn({ table: table.name, ...start }, 'the table was dropped or restored, and is being refilled');
     return start;
   }

@@ -234,7 +234,8 @@ export class TableSink {
       const receipt = receipts?.get(this.table.name, this.table.config.branch);
       const hasLostCommits = receipt?.logId === position.logId && receipt.nextOffset > stored;
       const needsStart = !isRouted && (this.#lastWrite?.isCdc || (beganEmpty && receipts?.isErased));
-      if (startOffset > stored && (hasLostCommits || (needsStart && !base.has(key))))
+      const hasSkipped = base.has(key) ? assignment.hasSkipped(base.get(key)!) : needsStart;
+      if (startOffset > stored && (hasLostCommits || hasSkipped))
         this.warn(gapWarning({ ...position, offset: startOffset }));
     }
   }
