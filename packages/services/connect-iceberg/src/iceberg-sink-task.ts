@@ -10,6 +10,7 @@ import {
   type LogPosition,
   PermanentError,
   type PositionReset,
+  type Properties,
   RetriableError,
   type SinkRecord,
   type SinkTask,
@@ -138,12 +139,12 @@ export class IcebergSinkTask implements SinkTask {
 
   onReset(reset: PositionReset): void {
     this.#context.logger.warn({ offset: reset.offset }, describeReset(reset));
-    if (reset.reason === 'recreated' && !upserts(this.#context)) return;
-    const likely = this.#likelyTables(reset.topic);
-    for (const [name, sink] of this.#sinks)
-      if (likely.includes(name) || sink.partitions.some(({ topic }) => topic === reset.topic))
-        sink.warn(resetWarning(reset));
+    if (reset.reason !== 'recreated' || upserts(this.#context)) this.#warn(reset.topic, resetWarning(reset));
     this.#reportWarnings();
+  }
+
+  onSkipped({ topic }: TopicPartition): void {
+    if (upserts(this.#context)) this.#warn(topic, REJECTED);
   }
 
   isConfined(error: unknown): boolean {
@@ -235,6 +236,12 @@ export class IcebergSinkTask implements SinkTask {
     for (const sink of this.#sinks.values()) sink.batch = undefined;
     this.#due?.timer.cancel();
     this.#due = undefined;
+  }
+
+  #warn(topic: string, warning: Properties): void {
+    const likely = this.#likelyTables(topic);
+    for (const [name, sink] of this.#sinks)
+      if (likely.includes(name) || sink.partitions.some((one) => one.topic === topic)) sink.warn(warning);
   }
 
   #onChecked(): void {

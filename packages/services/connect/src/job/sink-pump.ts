@@ -133,6 +133,11 @@ export class SinkPump {
     });
   }
 
+  /** Call this when a record is skipped before it reaches the task. */
+  onSkipped({ topic, partition }: TopicPartition): void {
+    void this.#call(async () => this.#dependencies.task.onSkipped?.({ topic, partition }));
+  }
+
   rewind(): Promise<void> {
     return this.#call(() => this.#rewind());
   }

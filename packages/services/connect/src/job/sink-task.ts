@@ -66,15 +66,15 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
   const admin = scope.own(kafka.admin());
   const deadLetterQueue = await DeadLetterQueue.open(scope, settings);
 
-  const errors = new RecordErrors<PartitionOffset>(scope, {
+  let pump: SinkPump | undefined;
+  const errors: RecordErrors<PartitionOffset> = new RecordErrors(scope, {
     describe: ({ topic, partition, offset }) => ({ topic, partition, offset }),
     identify: ({ topic, partition, offset }) => `offset ${offset} of ${topic}-${partition}`,
-    report: (item, stage, error) =>
-      deadLetterQueue?.write(
-        'keyBytes' in item ? (item as ConsumerRecord) : RetainedOrigin.consumedOf(item),
-        stage,
-        error,
-      ),
+    report: (item, stage, error) => {
+      const isConsumed = 'keyBytes' in item;
+      if (isConsumed && errors.isTolerant) pump?.onSkipped(item);
+      deadLetterQueue?.write(isConsumed ? (item as ConsumerRecord) : RetainedOrigin.consumedOf(item), stage, error);
+    },
   });
 
   let topicId: string | undefined;
@@ -99,7 +99,6 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
   const reject = ({ origin }: SinkRecord, error: unknown): void => errors.handleFailure(origin, put, error);
   scope.signal.throwIfAborted();
 
-  let pump: SinkPump | undefined;
   const task = await scope.start(() =>
     plugin.start({
       ...context,

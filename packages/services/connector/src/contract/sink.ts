@@ -91,6 +91,11 @@ export interface SinkTask {
    */
   onReset?(reset: PositionReset): void | Promise<void>;
   /**
+   * Called if a converter or a transform has failed for a record of this partition, and `errors.tolerance=all` has
+   * skipped it. The call comes before the `flush` that covers the record.
+   */
+  onSkipped?(partition: TopicPartition): void;
+  /**
    * Returns whether an error concerns only the partition whose records or reset caused it. The worker then pauses that
    * partition, shows the error in the status, and continues with the others. It keeps retrying after a
    * `RetriableError`. After another error, the status is FAILED, and the partition waits for a restart. Without this
