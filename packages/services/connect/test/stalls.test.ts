@@ -228,3 +228,19 @@ test('a misspelled setting gets a suggestion, and is an error if it would have k
   assert.deepEqual(misspelledSettings(harmless, declared), ['snapshot.mod has no effect. Did you mean snapshot.mode?']);
   assert.match(ignoredSettings({ 'transforms.mask.type': 'MaskField' }, {})[0]!, /transforms does not list mask/);
 });
+
+test('requests for a rewind that has not begun yet count as one', async (t) => {
+  const calls: string[] = [];
+  const sink = sinkOf(({ requestRewind }) => ({
+    put() {
+      if (calls.push('put') === 1) for (let i = 0; i < 3; i++) requestRewind();
+    },
+    flush: () => [],
+    onRevoked: () => void calls.push('revoked'),
+  }));
+  const workers = new Workers(t, broker, { plugins: [sink] });
+  await broker.produce(`${workers.id}-in`, { value: 'a' });
+  await (await workers.start()).herder.put('s', { ...SINK, topics: `${workers.id}-in` });
+  await until(() => calls.lastIndexOf('put') > 0);
+  assert.deepEqual(calls, ['put', 'revoked', 'put']);
+});

@@ -52,6 +52,7 @@ export class SinkPump {
   readonly #calls = new ConcurrencyLimit(1);
   /** Whether the task has thrown an error. It is then not called again, and no more offsets are committed. */
   #hasFailed = false;
+  #wantsRewind = false;
   #rewinds = 0;
   #read = 0;
   #sent = 0;
@@ -135,11 +136,17 @@ export class SinkPump {
 
   /** Call this when a record is skipped before it reaches the task. */
   onSkipped({ topic, partition }: TopicPartition): void {
-    void this.#call(async () => this.#dependencies.task.onSkipped?.({ topic, partition }));
+    const { task } = this.#dependencies;
+    if (task.onSkipped !== undefined) void this.#call(async () => task.onSkipped!({ topic, partition }));
   }
 
-  rewind(): Promise<void> {
-    return this.#call(() => this.#rewind());
+  requestRewind(): void {
+    if (this.#wantsRewind) return;
+    this.#wantsRewind = true;
+    void this.#call(() => {
+      this.#wantsRewind = false;
+      return this.#rewind();
+    });
   }
 
   async finish(): Promise<void> {

@@ -105,7 +105,7 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
       taskId: job.task,
       reject,
       requestCommit: timer.request,
-      requestRewind: () => void pump?.rewind(),
+      requestRewind: () => pump?.requestRewind(),
       logStart: (partition) => findLogStart(admin, partition, scope.signal),
       flushDeadLetters: async () => deadLetterQueue?.flush(),
       clusterId: async () => (await admin.describeCluster({ signal: scope.signal })).clusterId,
