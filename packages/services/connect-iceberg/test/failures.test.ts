@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PermanentError, schemaOf } from '@skarab/connector';
 import { until } from '../../../../tests/harness/eventually.ts';
+import { RestCatalog } from '../src/catalog/rest-catalog.ts';
+import type { RestClient } from '../src/catalog/rest-client.ts';
+import { Stores } from '../src/files/storage.ts';
 import { changesOf, commit, events, Lake, PLACEHOLDER, TOLERANT, UPSERT } from './lake.ts';
 
 for (const damage of ['corrupt', 'missing'])
@@ -70,3 +73,15 @@ test('asks for a commit again, because a worker without any position ignores the
   await run.put(events(0, 1));
   assert.equal(run.wantsCommit, true);
 });
+
+for (const endless of ['pages', 'namespaces'])
+  test(`gives up listing a catalog with endless ${endless}`, async (t) => {
+    const context = new Lake(t).context({ 'iceberg.catalog.uri': 'http://catalog' });
+    let count = 0;
+    const request = async () => {
+      assert.ok(++count < 2000, 'the listing has not stopped');
+      return endless === 'pages' ? { 'next-page-token': 'next' } : { namespaces: [new Array(count).fill('a')] };
+    };
+    const catalog = new RestCatalog(context, { request } as unknown as RestClient, new Stores(context));
+    await assert.rejects(Array.fromAsync(catalog.list([])), /more than 1000 pages/);
+  });
