@@ -6,7 +6,9 @@ import { getOrInsert } from './get-or-insert.ts';
 export class ConcurrencyLimit {
   #limit: number;
   #running = 0;
-  readonly #waiting: (() => void)[] = [];
+  readonly #waiting = new Set<() => void>();
+  /** Yields the oldest waiter in constant time. A new iterator, like `shift`, takes linear time on a long queue. */
+  #oldest = this.#waiting.values();
 
   constructor(limit: number) {
     this.#limit = limit;
@@ -25,11 +27,11 @@ export class ConcurrencyLimit {
 
   /** The number of operations that have not finished. */
   get pendingCount(): number {
-    return this.#running + this.#waiting.length;
+    return this.#running + this.#waiting.size;
   }
 
   get waitingCount(): number {
-    return this.#waiting.length;
+    return this.#waiting.size;
   }
 
   /**
@@ -55,18 +57,22 @@ export class ConcurrencyLimit {
         resolve();
       };
       const leave = (): void => {
-        this.#waiting.splice(this.#waiting.indexOf(admit), 1);
+        this.#waiting.delete(admit);
+        // An iterator that does not advance would keep the outgrown tables of the set alive.
+        this.#oldest = this.#waiting.values();
         reject(signal!.reason);
       };
       signal?.addEventListener('abort', leave, { once: true });
-      this.#waiting.push(admit);
+      this.#waiting.add(admit);
     });
   }
 
   #admit(): void {
-    while (this.#running < this.#limit && this.#waiting.length > 0) {
+    while (this.#running < this.#limit && this.#waiting.size > 0) {
       this.#running++;
-      this.#waiting.shift()!();
+      const admit = this.#oldest.next().value!;
+      this.#waiting.delete(admit);
+      admit();
     }
   }
 }

@@ -6,7 +6,7 @@
  * Source: org.openpolicyagent.kafka.OpaAuthorizer 1.5.1, whose cache key is also only the principal, the address and
  * the action.
  */
-import { type Clock, type Logger, StateError, stackOf } from '@skarab/base';
+import { type Clock, ConcurrencyLimit, type Logger, StateError, stackOf } from '@skarab/base';
 import type { AccessDecision, Action, Authorizer } from '../../authorizer.ts';
 import { formatPrincipal } from '../../principal.ts';
 import { DecisionCache } from './decision-cache.ts';
@@ -53,9 +53,7 @@ export class OpaAuthorizer implements Authorizer {
   readonly #options: OpaAuthorizerOptions;
   readonly #cache: DecisionCache;
   readonly #pending = new Map<string, Promise<boolean>>();
-  #running = 0;
-  /** The callbacks that start the queued queries, in order. */
-  readonly #waiting = new Set<() => void>();
+  readonly #queries = new ConcurrencyLimit(MAX_RUNNING_QUERIES);
   #nextFailureLogMs = 0;
   #failures = 0;
 
@@ -112,30 +110,13 @@ export class OpaAuthorizer implements Authorizer {
   }
 
   /** Sends a query as soon as fewer than `MAX_RUNNING_QUERIES` queries are running. */
-  async #ask(question: PolicyQuery): Promise<boolean> {
+  #ask(question: PolicyQuery): Promise<boolean> {
     const { query, clock } = this.#options;
-    if (this.#running >= MAX_RUNNING_QUERIES) {
-      const startMs = clock.monotonicMs();
-      await new Promise<void>((resolve) => this.#waiting.add(resolve));
-      if (clock.monotonicMs() - startMs > MAX_WAIT_MS) {
-        this.#startNext();
-        throw new StateError('too many queries are waiting');
-      }
-    }
-    this.#running++;
-    try {
-      return await query(policyInput(question));
-    } finally {
-      this.#running--;
-      this.#startNext();
-    }
-  }
-
-  #startNext(): void {
-    const [next] = this.#waiting;
-    if (next === undefined) return;
-    this.#waiting.delete(next);
-    next();
+    const startMs = clock.monotonicMs();
+    return this.#queries.run(() => {
+      if (clock.monotonicMs() - startMs > MAX_WAIT_MS) throw new StateError('too many queries are waiting');
+      return query(policyInput(question));
+    });
   }
 
   #onFailure(error: unknown): void {
