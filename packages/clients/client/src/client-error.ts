@@ -1,5 +1,5 @@
 /** The client's error class, and the functions that wrap other errors in it. */
-import { KafkaError } from '@skarab/base';
+import { KafkaError, messageOf } from '@skarab/base';
 
 export interface ClientErrorOptions {
   readonly retriable?: boolean;
@@ -69,7 +69,7 @@ function isKafkaError(error: unknown): error is KafkaError {
 export function clientError(what: string, error: unknown, options: ClientErrorOptions = {}): ClientError {
   if (error instanceof ClientError) return error;
   const { code, retriable } = isKafkaError(error) ? error : { code: 'UNEXPECTED', retriable: false };
-  const reason = error instanceof Error ? error.message : String(error);
+  const reason = messageOf(error);
   const advice = ADVICE[code] === undefined ? '' : ` (${ADVICE[code]})`;
   return new ClientError(code, `${what}: ${reason}${advice}`, { retriable, cause: error, ...options });
 }
@@ -77,5 +77,5 @@ export function clientError(what: string, error: unknown, options: ClientErrorOp
 /** Returns a `KafkaError` unchanged. Wraps any other error in a `KafkaError` with the code UNEXPECTED. */
 export function toKafkaError(error: unknown): KafkaError {
   if (error instanceof KafkaError) return error;
-  return new KafkaError('UNEXPECTED', error instanceof Error ? error.message : String(error), { cause: error });
+  return new KafkaError('UNEXPECTED', messageOf(error), { cause: error });
 }

@@ -1,3 +1,4 @@
+export type { TopicPartition } from '@skarab/base';
 export type { SaslClient, SaslClientExchange } from '@skarab/security';
 export type { Acl, AclBinding, AclFilter, AclResource, AuthorizedOperation } from './admin/acls.ts';
 export { Admin, type OneOrMany, type ResultFor } from './admin/admin.ts';
@@ -98,7 +99,6 @@ export { ConsumerBatch } from './consumer/consumer-batch.ts';
 export type { ConsumerEvents, ConsumerOptions, PartitionsListener } from './consumer/consumer-config.ts';
 export { createConsumer } from './consumer/create-consumer.ts';
 export type { HandlerOptions } from './consumer/handler-pool.ts';
-export type { TopicPartition } from './core/consumer/assignment.ts';
 export type {
   CustomAssignor,
   EncodedAssignment,

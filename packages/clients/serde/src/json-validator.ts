@@ -1,3 +1,4 @@
+import { messageOf } from '@skarab/base';
 import { compilePattern, type JsonSchema, SchemaError } from '@skarab/schemas';
 import type { FuncKeywordDefinition, Options, ValidateFunction } from 'ajv';
 import { hasNoDuplicates, isMultiple, memberOf } from './core/json-comparisons.ts';
@@ -58,7 +59,7 @@ export async function jsonValidator(schema: JsonSchema): Promise<Validator> {
       ajv.removeKeyword(definition.keyword).addKeyword({ ...definition, errors: false });
     validate = ajv.compile(plain);
   } catch (error) {
-    throw new SchemaError(`Invalid JSON Schema: ${(error as Error).message}`, { cause: error });
+    throw new SchemaError(`Invalid JSON Schema: ${messageOf(error)}`, { cause: error });
   }
   return (value) => {
     if (validate(value)) return;

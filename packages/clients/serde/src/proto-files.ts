@@ -1,3 +1,4 @@
+import { messageOf } from '@skarab/base';
 import { type NamedSchema, ProtobufSchema, SchemaError } from '@skarab/schemas';
 import { messageNamesOf, readProtobufJson } from './core/protobuf-read.ts';
 import { SerializationError } from './serialization-error.ts';
@@ -18,7 +19,7 @@ export class ProtoFiles {
       try {
         return make();
       } catch (error) {
-        throw new SchemaError(`${path}: ${(error as Error).message}`);
+        throw new SchemaError(`${path}: ${messageOf(error)}`);
       }
     };
     const importsOf = new Map(

@@ -1,4 +1,4 @@
-import { KafkaError } from '@skarab/base';
+import { KafkaError, messageOf } from '@skarab/base';
 
 /** A value does not fit its schema, or a record cannot be read. */
 export class SerializationError extends KafkaError {
@@ -7,6 +7,6 @@ export class SerializationError extends KafkaError {
 
   /** Creates an error whose message is `what`, followed by the message of `cause`. */
   constructor(what: string, cause: unknown) {
-    super('SERIALIZATION', `${what}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+    super('SERIALIZATION', `${what}: ${messageOf(cause)}`, { cause });
   }
 }

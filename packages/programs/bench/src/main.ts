@@ -6,6 +6,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { messageOf } from '@skarab/base';
 import { Progress } from '@skarab/command-line';
 import { ClientBench } from './clients/client-bench.ts';
 import { clientCases } from './clients/client-cases.ts';
@@ -88,6 +89,6 @@ async function main(): Promise<void> {
 try {
   await main();
 } catch (error) {
-  process.stderr.write(`bench: ${error instanceof Error ? error.message : String(error)}\n`);
+  process.stderr.write(`bench: ${messageOf(error)}\n`);
   process.exitCode = 1;
 }

@@ -3,7 +3,7 @@
  * org.apache.kafka.tools.filter.TopicFilter.
  */
 
-import { StateError } from '@skarab/base';
+import { messageOf, StateError } from '@skarab/base';
 import { JavaPattern } from '@skarab/base/java-regex';
 
 /** @throws StateError if the expression is invalid. */
@@ -31,6 +31,6 @@ export function includedTopics(source: string): (topic: string) => boolean {
     const pattern = new JavaPattern(source);
     return (topic) => pattern.test(topic);
   } catch (error) {
-    throw new StateError(`${source} is an invalid regex: ${(error as Error).message}`);
+    throw new StateError(`${source} is an invalid regex: ${messageOf(error)}`);
   }
 }

@@ -2,6 +2,7 @@
  * The benchmark's clock, pauses and retries.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { messageOf } from '@skarab/base';
 
 /** Returns monotonic time in milliseconds, with a fraction. */
 export const now = (): number => performance.now();
@@ -28,7 +29,7 @@ export async function retry<T>(
       if (result !== undefined) return result;
     } catch (error) {
       if (error instanceof FatalError) throw error;
-      failure = error instanceof Error ? error.message : String(error);
+      failure = messageOf(error);
     }
     await pause(pauseMs);
   }

@@ -1,6 +1,7 @@
 /**
  * `npm run sim`: runs scenarios and prints a line per run. Options: `options.ts`, or `npm run sim -- --help`.
  */
+import { messageOf } from '@skarab/base';
 import { Progress } from '@skarab/command-line';
 import { parseOptions, type SimOptions, usage } from './options.ts';
 import { run } from './run.ts';
@@ -81,6 +82,6 @@ async function main(): Promise<void> {
 try {
   await main();
 } catch (error) {
-  console.error(error instanceof Error ? error.message : String(error));
+  console.error(messageOf(error));
   process.exitCode = 2;
 }

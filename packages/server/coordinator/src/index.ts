@@ -1,5 +1,6 @@
 // Group coordinator
 
+export type { TopicPartition } from '@skarab/base';
 export { readAssignment } from './group/consumer/embedded-protocol.ts';
 export type { ConsumerGroupConfig, GroupConfigs } from './group/group-configs.ts';
 export { type CommittedOffset, GroupCoordinator, type GroupEffect } from './group/group-coordinator.ts';
@@ -53,7 +54,6 @@ export {
 } from './share-partition/share-partition.ts';
 export type { ShareProblem } from './share-partition/share-problem.ts';
 // Transaction coordinator
-export type { TopicPartition } from './transaction/partition-set.ts';
 export { TransactionCoordinator } from './transaction/transaction-coordinator.ts';
 export { newTransactionCoordinatorConfig } from './transaction/transaction-coordinator-config.ts';
 export type { MarkerResult, WriteMarkersEffect } from './transaction/transaction-effects.ts';

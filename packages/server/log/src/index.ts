@@ -1,15 +1,10 @@
 /** The partition log. Configuration and in-memory storage are exported too, so that a log can be used on its own. */
 
+export type { TopicPartition } from '@skarab/base';
 export { decodeEpochs } from './core/checkpoint-text.ts';
 export { buildCleanerSettings } from './core/cleaner/cleaner-settings.ts';
 export { collectAbortedIn, offsetIn, positionIn } from './core/copied-indexes.ts';
-export {
-  canHaveFuture,
-  META_PROPERTIES,
-  PARTITION_METADATA,
-  RECOVERY_POINT_CHECKPOINT,
-  type TopicPartition,
-} from './core/file-names.ts';
+export { canHaveFuture, META_PROPERTIES, PARTITION_METADATA, RECOVERY_POINT_CHECKPOINT } from './core/file-names.ts';
 export type { EpochEndOffset, EpochEntry } from './core/leader-epochs.ts';
 export type { LogSettings } from './core/log-environment.ts';
 export type { ClosedSegment } from './core/log-tier.ts';

@@ -4,7 +4,7 @@
  * If a batch cannot be committed, the task drops all its batches, and has the worker deliver the records since the
  * group's offsets again. Each table skips those that it has.
  */
-import { getOrInsert, type Timer, TimeSlice } from '@skarab/base';
+import { getOrInsert, partitionName, type Timer, TimeSlice } from '@skarab/base';
 import {
   DataError,
   type LogPosition,
@@ -19,7 +19,6 @@ import {
 import { type Catalog, isTransient } from './catalog/catalog.ts';
 import { type Change, readAppend, readUpsert } from './core/changes.ts';
 import { sumOf } from './core/manifest.ts';
-import { partitionKey } from './core/offsets.ts';
 import { canRouteTo, createRouter, isTableName, withTopic } from './core/routing.ts';
 import { describeReset, REJECTED, resetWarning } from './core/warnings.ts';
 import { Maintenance } from './maintenance/maintenance.ts';
@@ -123,9 +122,9 @@ export class IcebergSinkTask implements SinkTask {
     this.#reportWarnings();
 
     const moved = [...this.#sinks.values()].flatMap(({ batch }) => [...(batch?.moved.values() ?? [])]);
-    const pending = new Set(moved.map(({ position }) => partitionKey(position)));
+    const pending = new Set(moved.map(({ position }) => partitionName(position)));
     return offsets
-      .filter((one) => !pending.has(partitionKey(one)))
+      .filter((one) => !pending.has(partitionName(one)))
       .map((one) => ({ ...one, metadata: this.#assignment.receiptsOf(one)?.encode() }));
   }
 

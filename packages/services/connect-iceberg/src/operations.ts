@@ -1,7 +1,7 @@
 /** What the worker asks of the connector: validation, a change of offsets, and a task. */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ConcurrencyLimit } from '@skarab/base';
+import { ConcurrencyLimit, messageOf } from '@skarab/base';
 import { ConfigError, type Problem, type SinkOffsetChange, type SinkTask } from '@skarab/connector';
 import { type Catalog, isTransient } from './catalog/catalog.ts';
 import { HadoopCatalog } from './catalog/hadoop-catalog.ts';
@@ -38,7 +38,7 @@ export async function validate(context: Context, openStore?: OpenStore): Promise
       await validateTable(new Table(context, catalog, name), context);
     return [];
   } catch (error) {
-    return isTransient(error) ? [] : [{ setting, message: (error as Error).message }];
+    return isTransient(error) ? [] : [{ setting, message: messageOf(error) }];
   } finally {
     catalog?.close();
   }

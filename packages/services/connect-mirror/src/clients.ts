@@ -1,5 +1,5 @@
 /** Kafka client helpers that the three connectors and their tasks share. */
-import { KafkaError, sleep, type Uuid } from '@skarab/base';
+import { KafkaError, messageOf, partitionName, sleep, type Uuid } from '@skarab/base';
 import {
   type Admin,
   AdminError,
@@ -9,7 +9,6 @@ import {
   type TopicPartition,
 } from '@skarab/client';
 import type { ConnectorContext } from '@skarab/connector';
-import { nameOf } from './core/checkpoint-plan.ts';
 import { type ClientKind, clientProperties, type Side } from './core/client-properties.ts';
 import type { CommonTable } from './core/settings.ts';
 
@@ -46,7 +45,7 @@ const isPermanentError = (error: unknown): boolean =>
 
 /** Logs a failure as a warning, unless the connector is stopping. */
 export function warn({ logger, signal }: MirrorContext, what: string, error: unknown): void {
-  if (!signal.aborted) logger.warn({ error: error instanceof Error ? error.message : String(error) }, what);
+  if (!signal.aborted) logger.warn({ error: messageOf(error) }, what);
 }
 
 /**
@@ -92,7 +91,7 @@ export async function fetchOffsets(
   options: Parameters<Admin['listOffsets']>[1],
 ): Promise<Map<string, number>> {
   const queries = new Map(
-    partitions.map(({ topic, partition }) => [nameOf({ topic, partition }), { topic, partition, at }]),
+    partitions.map(({ topic, partition }) => [partitionName({ topic, partition }), { topic, partition, at }]),
   );
   if (queries.size === 0) return new Map();
   const found = await collectResults(admin.listOffsets([...queries.values()], options), () => {}).catch(
@@ -102,7 +101,7 @@ export async function fetchOffsets(
       throw error;
     },
   );
-  return new Map(found.map((one) => [nameOf(one), one.offset]));
+  return new Map(found.map((one) => [partitionName(one), one.offset]));
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Exports what the replicator needs in order to configure, inspect and switch a replication flow. */
 export { createAdmin, createKafka, fetchOffsets, hasCode } from './clients.ts';
-export { CheckpointStore, isValid, nameOf, replaces } from './core/checkpoint-plan.ts';
+export { CheckpointStore, isValid, replaces } from './core/checkpoint-plan.ts';
 export { clientProperties, isConnectionProperty, readsCommitted, type Side } from './core/client-properties.ts';
 export {
   decodeCheckpoint,

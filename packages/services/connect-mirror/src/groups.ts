@@ -1,9 +1,8 @@
 /** Reads and commits the offsets of consumer groups, streams groups and share groups in the same way. */
-import type { KafkaError } from '@skarab/base';
+import { type KafkaError, partitionName } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import type { PartitionOffset } from '@skarab/connector';
 import { collectResults, fetchOffsets } from './clients.ts';
-import { nameOf } from './core/checkpoint-plan.ts';
 
 export interface Group {
   readonly groupId: string;
@@ -66,7 +65,10 @@ export async function fetchGroupOffsets(
       offsets: offsets.map(({ topic, partition, startOffset, lag }) => ({
         topic,
         partition,
-        offset: Math.max(startOffset ?? -1, (lag === 0 ? ends.get(nameOf({ topic, partition })) : undefined) ?? -1),
+        offset: Math.max(
+          startOffset ?? -1,
+          (lag === 0 ? ends.get(partitionName({ topic, partition })) : undefined) ?? -1,
+        ),
         metadata: '',
       })),
     })),

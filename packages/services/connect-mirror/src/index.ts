@@ -1,4 +1,5 @@
 /** The three connectors of MirrorMaker 2. Their code is loaded when they first run. */
+import { messageOf } from '@skarab/base';
 import { defineSource, type Plugin, type Problem } from '@skarab/connector';
 import type { MirrorContext } from './clients.ts';
 import { clientProperties, readsCommitted, type Side } from './core/client-properties.ts';
@@ -23,7 +24,7 @@ function checkClusters(context: MirrorContext, sides: readonly Side[]): Problem[
         // the tasks.
         context.kafka(Object.fromEntries(Object.entries(properties).filter(([name]) => !SECURITY.test(name))));
       } catch (error) {
-        return [{ setting, message: `The ${kind} of the ${side} cluster: ${(error as Error).message}` }];
+        return [{ setting, message: `The ${kind} of the ${side} cluster: ${messageOf(error)}` }];
       }
     }
     return [];

@@ -2,6 +2,7 @@
  * Encodes Connect values as Avro without a schema registry, for plugins that write Avro files. The module is large, so
  * load it with `await import()`.
  */
+import { messageOf } from '@skarab/base';
 import { DataError, type Schema } from '@skarab/connector';
 import { AvroSchema } from '@skarab/schemas';
 import { AvroOutput } from '@skarab/serde/format';
@@ -54,6 +55,6 @@ function validated(text: string): AvroSchema {
     schema.validate();
     return schema;
   } catch (cause) {
-    throw new DataError(`Avro cannot express the schema: ${(cause as Error).message}`, { cause });
+    throw new DataError(`Avro cannot express the schema: ${messageOf(cause)}`, { cause });
   }
 }

@@ -2,7 +2,7 @@
  * The S3 sink task. It keeps the buffered files of all its partitions within `s3.buffer.max.bytes`, and rotates files
  * when they are due.
  */
-import { ConcurrencyLimit, KafkaError, type Timer, withDeadline } from '@skarab/base';
+import { ConcurrencyLimit, KafkaError, partitionName, type Timer, withDeadline } from '@skarab/base';
 import {
   DataError,
   type PartitionOffset,
@@ -24,8 +24,6 @@ const CONCURRENT_UPLOADS = 8;
  * worker must keep polling its consumer.
  */
 const UPLOAD_WAIT_MS = 3000;
-
-const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
 export class S3SinkTask implements SinkTask {
   readonly #context: SinkTaskContext<typeof s3Settings>;
@@ -88,7 +86,7 @@ export class S3SinkTask implements SinkTask {
     const nowMs = this.#context.clock.nowMs();
     for (const record of records) {
       try {
-        this.#partitions.get(nameOf(record.origin))!.files.add(record, nowMs);
+        this.#partitions.get(partitionName(record.origin))!.files.add(record, nowMs);
       } catch (error) {
         if (!(error instanceof DataError)) throw error;
         this.#context.reject(record, error);
@@ -105,14 +103,15 @@ export class S3SinkTask implements SinkTask {
    */
   async flush(offsets: readonly PartitionOffset[], isLast: boolean): Promise<PartitionOffset[]> {
     const nowMs = this.#context.clock.nowMs();
-    for (const position of offsets) this.#partitions.get(nameOf(position))?.files.advance(position.offset, nowMs);
+    for (const position of offsets)
+      this.#partitions.get(partitionName(position))?.files.advance(position.offset, nowMs);
     await this.#awaitUploads(Promise.all(this.#wake()));
     if (this.#isSuperseded && !isLast) {
       this.#isSuperseded = false;
       throw new RetriableError('Another task has written files of a partition that this task owns');
     }
     return offsets.map((position) => {
-      const files = this.#partitions.get(nameOf(position))?.files;
+      const files = this.#partitions.get(partitionName(position))?.files;
       if (files !== undefined) this.#reportSkipped(position, files);
       return { ...position, offset: files?.pendingOffset ?? position.offset };
     });
@@ -120,8 +119,8 @@ export class S3SinkTask implements SinkTask {
 
   onRevoked(partitions: readonly TopicPartition[]): void {
     for (const partition of partitions) {
-      this.#partitions.get(nameOf(partition))?.stop();
-      this.#partitions.delete(nameOf(partition));
+      this.#partitions.get(partitionName(partition))?.stop();
+      this.#partitions.delete(partitionName(partition));
     }
     this.#uploads.onRetry(undefined);
   }
@@ -136,7 +135,8 @@ export class S3SinkTask implements SinkTask {
   /** Reads the plans of the partitions that have no uploader yet. */
   async #recoverPartitions(records: readonly SinkRecord[]): Promise<void> {
     const wanted = new Map<string, TopicPartition>();
-    for (const { origin } of records) if (!this.#partitions.has(nameOf(origin))) wanted.set(nameOf(origin), origin);
+    for (const { origin } of records)
+      if (!this.#partitions.has(partitionName(origin))) wanted.set(partitionName(origin), origin);
     for (const [name, partition] of wanted) {
       const plans = new PlanStore(this.#uploads, partition);
       const found = await plans.find(this.#context.signal).catch((error: unknown) => {

@@ -1,3 +1,4 @@
+export type { TopicPartition } from '@skarab/base';
 export { type Clock, ConfigError, type Logger, type Random, sleep } from '@skarab/base';
 export { JavaPattern } from '@skarab/base/java-regex';
 export { DataError, PermanentError, RetriableError } from './contract/errors.ts';
@@ -56,7 +57,6 @@ export type {
   SourceKey,
   SourcePosition,
   SourceRecord,
-  TopicPartition,
 } from './data/record.ts';
 export {
   type ArraySchema,

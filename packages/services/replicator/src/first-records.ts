@@ -1,8 +1,8 @@
 /** Finds out whether partitions have any record after an offset. Markers and aborted records do not count. */
-import { withDeadline } from '@skarab/base';
+import { partitionName, withDeadline } from '@skarab/base';
 import type { TopicPartition } from '@skarab/client';
 import { BatchReader } from '@skarab/client/batches';
-import { createKafka, nameOf, readsCommitted, type Side } from '@skarab/connect-mirror/flow';
+import { createKafka, readsCommitted, type Side } from '@skarab/connect-mirror/flow';
 import type { FlowClients } from './flow-clients.ts';
 
 export interface OffsetRange extends TopicPartition {
@@ -30,8 +30,8 @@ export async function findFirstRecords(
   const found = new Map<string, FirstRecord | null>();
   const pending = new Map<string, OffsetRange>();
   for (const range of ranges)
-    if (range.start >= range.end) found.set(nameOf(range), null);
-    else pending.set(nameOf(range), range);
+    if (range.start >= range.end) found.set(partitionName(range), null);
+    else pending.set(partitionName(range), range);
   if (pending.size === 0) return found;
 
   const isolationLevel =
@@ -42,7 +42,7 @@ export async function findFirstRecords(
 
   while (pending.size > 0 && (await withDeadline(context.clock, TIMEOUT_MS, reader.ready(), () => false)))
     for (const fetched of reader.take()) {
-      const name = nameOf(fetched);
+      const name = partitionName(fetched);
       const range = pending.get(name);
       if (range === undefined) continue;
       if (fetched.kind === 'batches') {

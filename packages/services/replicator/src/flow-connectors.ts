@@ -3,7 +3,7 @@
  * leader. Source: MirrorHerder.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { type Clock, type Logger, sleep } from '@skarab/base';
+import { type Clock, type Logger, messageOf, sleep } from '@skarab/base';
 import { ConnectError, type Herder } from '@skarab/connect';
 import { plugins } from '@skarab/connect-mirror';
 import type { Properties } from '@skarab/connector';
@@ -54,7 +54,7 @@ export class FlowConnectors {
           break;
         } catch (error) {
           if (signal.aborted) return;
-          logger.error({ connector: name, error: (error as Error).message }, 'cannot configure the connector');
+          logger.error({ connector: name, error: messageOf(error) }, 'cannot configure the connector');
           const isInvalid = error instanceof ConnectError && error.status === INVALID;
           // Only an invalid source connector is fatal. As on the JVM, replication runs even without heartbeats or
           // checkpoints.

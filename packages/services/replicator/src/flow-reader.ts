@@ -1,6 +1,6 @@
 /** Reads snapshots of a flow from both clusters. It writes nothing, and needs no running replicator. */
 import { Buffer } from 'node:buffer';
-import { KafkaError, StateError, type Uuid, ZERO_UUID } from '@skarab/base';
+import { KafkaError, partitionName, StateError, type Uuid, ZERO_UUID } from '@skarab/base';
 import type { Admin, TopicPartition } from '@skarab/client';
 import {
   CheckpointStore,
@@ -16,7 +16,6 @@ import {
   isActiveState,
   listGroups,
   MapReader,
-  nameOf,
   parsePosition,
   readsCommitted,
   type StoredPosition,
@@ -54,7 +53,7 @@ async function readLogs(admin: Admin, isTopic: (name: string) => boolean, signal
 
   return new Map(
     partitions.map((one) => {
-      const name = nameOf(one);
+      const name = partitionName(one);
       const [start, end, stableEnd] = [starts.get(name), ends.get(name), stableEnds.get(name)];
       const isKnown = start !== undefined && end !== undefined && stableEnd !== undefined;
       return [name, { ...one, log: isKnown ? { topicId: one.topicId, start, end, stableEnd } : undefined }];
@@ -101,7 +100,7 @@ export class FlowReader implements AsyncDisposable {
       }),
       follow(policy.gapsTopic(alias), ({ value }) => {
         const gap = decodeVersioned<Gap & { timestamp: number }>('flow-gaps', value, policy.gapsTopic(alias));
-        this.#gaps.set(`${nameOf(gap)} ${gap.reason} ${gap.firstOffset}`, gap);
+        this.#gaps.set(`${partitionName(gap)} ${gap.reason} ${gap.firstOffset}`, gap);
       }),
     ];
   }
@@ -166,7 +165,7 @@ export class FlowReader implements AsyncDisposable {
   #setPosition(key: Uint8Array, value: Uint8Array | null): void {
     const [connector, { topic, partition, rejected }] = decodeJson(key);
     if (connector === SOURCE_CONNECTOR && rejected === undefined)
-      this.#positions.set(nameOf({ topic, partition }), {
+      this.#positions.set(partitionName({ topic, partition }), {
         topic,
         partition,
         position: parsePosition(value ? decodeJson(value) : undefined),
@@ -203,11 +202,11 @@ export class FlowReader implements AsyncDisposable {
   async #readPartitions(sources: Logs | undefined, problems: string[]): Promise<PartitionSnapshot[]> {
     const { target, context, policy, isTopic } = this.clients;
     const remembered = [...this.#positions.values(), ...this.#map.map.partitions].filter(({ topic }) => isTopic(topic));
-    const known = sources ?? new Map(remembered.map((one) => [nameOf(one), one]));
+    const known = sources ?? new Map(remembered.map((one) => [partitionName(one), one]));
     const remoteTopics = new Set([...known.values()].map(({ topic }) => policy.remote(topic)));
     const targets = await readLogs(target, (name) => remoteTopics.has(name), context.signal);
     const remotes = new Set(
-      known.values().map(({ topic, partition }) => nameOf({ topic: policy.remote(topic), partition })),
+      known.values().map(({ topic, partition }) => partitionName({ topic: policy.remote(topic), partition })),
     );
     const larger = new Set([...targets].flatMap(([name, { topic }]) => (sources && !remotes.has(name) ? topic : [])));
     if (larger.size > 0)
@@ -217,7 +216,7 @@ export class FlowReader implements AsyncDisposable {
 
     const partitions = [...known].map(([name, { topic, partition }]) => {
       const remote = { topic: policy.remote(topic), partition };
-      const [source, copy] = [sources?.get(name)?.log, targets.get(nameOf(remote))?.log];
+      const [source, copy] = [sources?.get(name)?.log, targets.get(partitionName(remote))?.log];
       const [map, stored] = [this.#map.map.of({ topic, partition }), this.#positions.get(name)?.position];
       const sourceId = sources?.get(name)?.topicId ?? stored?.topicId ?? map.latestIds?.sourceId ?? ZERO_UUID;
       const ids = copy && { sourceId, targetId: copy.topicId };
@@ -243,7 +242,7 @@ export class FlowReader implements AsyncDisposable {
   #wasTruncated(name: string, mappedEnd: number): boolean {
     return this.#gaps
       .values()
-      .some((gap) => gap.reason === 'truncated' && nameOf(gap) === name && gap.lastOffset! + 1 >= mappedEnd);
+      .some((gap) => gap.reason === 'truncated' && partitionName(gap) === name && gap.lastOffset! + 1 >= mappedEnd);
   }
 
   async #withLags(partitions: readonly Omit<PartitionSnapshot, 'lag' | 'lagMs'>[]): Promise<PartitionSnapshot[]> {
@@ -255,7 +254,7 @@ export class FlowReader implements AsyncDisposable {
     const firsts = await findFirstRecords(this.clients, 'source', ranges);
 
     return partitions.map((one) => {
-      const first = firsts.get(nameOf(one));
+      const first = firsts.get(partitionName(one));
       if (first === undefined || one.position! > one.source!.end) return { ...one, lag: undefined, lagMs: undefined };
       const lag = one.source!.end - (first?.offset ?? readableEnd(one.source!));
       const lagMs = first === null ? (lag === 0 ? 0 : undefined) : Math.max(0, context.clock.nowMs() - first.timestamp);

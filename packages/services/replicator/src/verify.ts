@@ -2,9 +2,9 @@
  * Compares what a `read_committed` consumer would read from the source topics of a flow and from their copies, and
  * where each group would continue. It writes nothing.
  */
-import { ConcurrencyLimit } from '@skarab/base';
+import { ConcurrencyLimit, partitionName } from '@skarab/base';
 import type { TopicPartition } from '@skarab/client';
-import { hasCode, nameOf } from '@skarab/connect-mirror/flow';
+import { hasCode } from '@skarab/connect-mirror/flow';
 import type { PartitionReport } from './core/comparison.ts';
 import type { FlowSnapshot, PartitionSnapshot } from './core/flow-snapshot.ts';
 import { type FlowClients, type FlowOptions, selectFlows } from './flow-clients.ts';
@@ -89,8 +89,8 @@ async function readBounded(reader: FlowReader): Promise<FlowSnapshot> {
   const later = earlier.sourceError === undefined ? await reader.read() : earlier;
   if (later.sourceError !== undefined)
     throw new Error(`${reader.clients.flow.source} does not respond: ${later.sourceError}`);
-  const targets = new Map(earlier.partitions.map((one) => [nameOf(one), one.target]));
-  const partitions = later.partitions.map((one) => ({ ...one, target: targets.get(nameOf(one)) }));
+  const targets = new Map(earlier.partitions.map((one) => [partitionName(one), one.target]));
+  const partitions = later.partitions.map((one) => ({ ...one, target: targets.get(partitionName(one)) }));
   return { ...later, partitions, targetGroups: earlier.targetGroups };
 }
 
@@ -99,8 +99,9 @@ function groupsOf({ sourceGroups, targetGroups, state }: FlowSnapshot, partition
   if (state.phase === 'failedOver') return [];
   return sourceGroups.flatMap(({ groupId, offsets }) => {
     const inTarget = targetGroups.find((group) => group.groupId === groupId);
-    const sourceOffset = offsets.find((one) => nameOf(one) === nameOf(partition))?.offset;
-    const targetOffset = inTarget?.offsets.find((one) => nameOf(one) === nameOf(partition.remote))?.offset ?? null;
+    const sourceOffset = offsets.find((one) => partitionName(one) === partitionName(partition))?.offset;
+    const targetOffset =
+      inTarget?.offsets.find((one) => partitionName(one) === partitionName(partition.remote))?.offset ?? null;
     return sourceOffset === undefined || inTarget?.isActive ? [] : [{ groupId, sourceOffset, targetOffset }];
   });
 }

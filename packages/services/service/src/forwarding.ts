@@ -1,5 +1,5 @@
 /** Sends requests from one node of a service to another, such as its leader. */
-import { KafkaError } from '@skarab/base';
+import { KafkaError, messageOf } from '@skarab/base';
 import { type HttpRequest, type HttpResponse, type HttpSecurity, text } from '@skarab/http';
 import { HttpClient, type OutgoingRequest, type ReceivedResponse } from '@skarab/http-client';
 
@@ -36,7 +36,7 @@ export async function sendToNode(
   try {
     return await (secure ?? cleartext).request(url, request);
   } catch (cause) {
-    const message = `No response from ${url}: ${(cause as Error).message}`;
+    const message = `No response from ${url}: ${messageOf(cause)}`;
     throw new ForwardingError('UNREACHABLE', message, { cause, retriable: true });
   } finally {
     secure?.close();

@@ -130,3 +130,13 @@ export function stackOf(error: unknown): string {
   const stack = error.stack ?? error.message;
   return error.cause === undefined ? stack : `${stack}\ncaused by ${stackOf(error.cause)}`;
 }
+
+/** Returns the message of a thrown value. An error from another realm, such as Jest's sandbox, is not an `Error`. */
+export function messageOf(error: unknown): string {
+  try {
+    return String((error as Partial<Error> | undefined)?.message ?? error);
+  } catch {
+    // User code can throw anything, such as an object without a prototype.
+    return Object.prototype.toString.call(error);
+  }
+}

@@ -20,6 +20,7 @@ export {
   ConfigError,
   CorruptDataError,
   KafkaError,
+  messageOf,
   NewerFormatError,
   StateError,
   StorageError,
@@ -59,6 +60,7 @@ export { finishInTurns, finishNow, type Steps } from './steps.ts';
 export { systemRandom } from './system-random.ts';
 export { mapSliced, TimeSlice } from './time-slice.ts';
 export { reasonInvalidTopicName } from './topic-name.ts';
+export { partitionKeyOf, partitionName, type TopicPartition } from './topic-partition.ts';
 export {
   hexUuid,
   isUuid,

@@ -1,4 +1,5 @@
 /** Calls C library functions that Node does not expose. It uses `node:ffi`, and works only on Linux. */
+import { messageOf } from './errors.ts';
 import { reportSlowPath } from './slow-paths.ts';
 
 /** The C types of a function's parameters and result, such as `i32` and `pointer`. */
@@ -18,7 +19,7 @@ export function loadLibc<Functions>(signatures: Signatures<Functions>): Libc<Fun
     if (ffi === undefined) return missing('info', `Node.js ${process.versions.node} has no node:ffi`);
     return { functions: ffi.dlopen('libc.so.6', signatures).functions, pointerTo: ffi.getRawPointer };
   } catch (error) {
-    return missing('warn', (error as Error).message);
+    return missing('warn', messageOf(error));
   }
 }
 

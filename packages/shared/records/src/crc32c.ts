@@ -6,7 +6,7 @@
  * Source: RFC 3720 appendix B.4; org.apache.kafka.common.utils.Crc32C.
  */
 import { createRequire } from 'node:module';
-import { lacksSse42, reportSlowPath } from '@skarab/base';
+import { lacksSse42, messageOf, reportSlowPath } from '@skarab/base';
 
 /**
  * Inputs shorter than this use the lookup tables, which are then faster than a native call (measured by bench/main.ts).
@@ -52,7 +52,7 @@ export function loadNative(): NativeCrc | null {
     return module.crc32c;
   } catch (error) {
     const message = 'cannot load the CRC addon, so checksums take several times as long';
-    reportSlowPath({ level: 'warn', message, reason: (error as Error).message.split('\n')[0]! });
+    reportSlowPath({ level: 'warn', message, reason: messageOf(error).split('\n')[0]! });
     return null;
   }
 }

@@ -1,8 +1,8 @@
 /** The admin client, which has every call of Java's interface `Admin`. */
+import type { TopicPartition } from '@skarab/base';
 import { type CallLimits, limited } from '../cluster/call-limits.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
 import { ClientLifecycle } from '../cluster/client-lifecycle.ts';
-import type { TopicPartition } from '../core/consumer/assignment.ts';
 import type { OffsetToCommit } from '../producer/transaction.ts';
 import type { ApplicationMetric, ClientMetric } from '../telemetry/client-metrics.ts';
 import type { Acl, AclBinding, AclFilter } from './acls.ts';

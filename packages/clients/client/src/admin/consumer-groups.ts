@@ -1,5 +1,5 @@
 /** Describes consumer groups of both protocols, and classic groups of other clients such as Kafka Connect. */
-import { KafkaError, StateError } from '@skarab/base';
+import { KafkaError, StateError, type TopicPartition } from '@skarab/base';
 import { type Address, type ClusterClient, CoordinatorType } from '@skarab/connections';
 import {
   ApiError,
@@ -11,7 +11,6 @@ import {
   describeGroupsApi,
   Reader,
 } from '@skarab/protocol';
-import type { TopicPartition } from '../core/consumer/assignment.ts';
 import { type AuthorizedOperation, authorizedOperations } from './acls.ts';
 import type { AdminCluster } from './admin-cluster.ts';
 import type { Outcomes } from './outcomes.ts';

@@ -1,7 +1,7 @@
 /**
  * The offsets that consumer groups and streams groups have committed.
  */
-import { KafkaError, TransportError, ZERO_UUID } from '@skarab/base';
+import { KafkaError, type TopicPartition, TransportError, ZERO_UUID } from '@skarab/base';
 import { CoordinatorType } from '@skarab/connections';
 import {
   ErrorCode,
@@ -13,7 +13,6 @@ import {
   offsetFetchApi,
   withVersions,
 } from '@skarab/protocol';
-import type { TopicPartition } from '../core/consumer/assignment.ts';
 import type { OffsetToCommit } from '../producer/transaction.ts';
 import type { AdminCluster } from './admin-cluster.ts';
 import type { Outcomes } from './outcomes.ts';

@@ -2,9 +2,8 @@
  * The log directories of brokers, and the replicas in them.
  */
 
-import type { KafkaError } from '@skarab/base';
+import { type KafkaError, partitionName, type TopicPartition } from '@skarab/base';
 import { alterReplicaLogDirsApi, type DescribeLogDirsResult, describeLogDirsApi, ErrorCode } from '@skarab/protocol';
-import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import type { AdminCluster } from './admin-cluster.ts';
 import type { Outcomes } from './outcomes.ts';
 import { partitionIndex, partitionOutcomes, topicsOf } from './partition-lists.ts';
@@ -72,7 +71,7 @@ export interface ReplicaMove extends Replica {
   readonly logDir: string;
 }
 
-const replicaName = (replica: Replica): string => `${nameOf(replica)}-${replica.brokerId}`;
+const replicaName = (replica: Replica): string => `${partitionName(replica)}-${replica.brokerId}`;
 
 /** Describes the log directories of each broker. With `partitions`, lists only the replicas of these partitions. */
 export function describeLogDirs(

@@ -1,6 +1,6 @@
 /** Looks up offsets in partitions, and deletes the records before a given offset. */
+import type { TopicPartition } from '@skarab/base';
 import { deleteRecordsApi, listOffsetsApi, newListOffsetsPartition } from '@skarab/protocol';
-import type { TopicPartition } from '../core/consumer/assignment.ts';
 import type { AdminCluster } from './admin-cluster.ts';
 import type { Outcomes } from './outcomes.ts';
 import { partitionOutcomes, topicsOf } from './partition-lists.ts';

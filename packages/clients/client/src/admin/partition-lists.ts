@@ -1,6 +1,5 @@
 /** Converts between flat lists of partitions and the per-topic lists in requests and responses. */
-import type { KafkaError } from '@skarab/base';
-import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
+import { type KafkaError, partitionName, type TopicPartition } from '@skarab/base';
 import { errorIn, type PossibleFailure } from './response-errors.ts';
 
 /** Groups partitions by topic for a request. `fieldsOf` returns the request's entry for one partition. */
@@ -32,7 +31,7 @@ export function partitionOutcomes<Fields extends PossibleFailure & { readonly pa
     topics.flatMap(({ name: topic, partitions }) =>
       partitions.map((fields) => {
         const partition = { topic, partition: fields.partitionIndex };
-        return [nameOf(partition), errorIn(fields) ?? resultOf(fields, partition)] as const;
+        return [partitionName(partition), errorIn(fields) ?? resultOf(fields, partition)] as const;
       }),
     ),
   );

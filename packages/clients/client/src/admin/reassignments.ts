@@ -1,13 +1,13 @@
 /**
  * Moves partitions between brokers, and elects their leaders.
  */
+import { partitionName, type TopicPartition } from '@skarab/base';
 import {
   alterPartitionReassignmentsApi,
   ErrorCode,
   electLeadersApi,
   listPartitionReassignmentsApi,
 } from '@skarab/protocol';
-import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import type { AdminCluster } from './admin-cluster.ts';
 import type { Outcomes } from './outcomes.ts';
 import { partitionIndex, partitionOutcomes, topicsOf } from './partition-lists.ts';
@@ -100,7 +100,7 @@ export async function electLeaders(
       partitionResult.map((result) => {
         const isNeeded = result.errorCode !== ErrorCode.ELECTION_NOT_NEEDED;
         return [
-          nameOf({ topic, partition: result.partitionId }),
+          partitionName({ topic, partition: result.partitionId }),
           isNeeded ? (errorIn(result) ?? true) : false,
         ] as const;
       }),

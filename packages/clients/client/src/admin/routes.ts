@@ -4,10 +4,9 @@
  *
  * Source: org.apache.kafka.clients.admin.internals.PartitionLeaderStrategy, CoordinatorStrategy.
  */
-import type { KafkaError } from '@skarab/base';
+import { type KafkaError, partitionName, type TopicPartition } from '@skarab/base';
 import { CoordinatorType, isCoordinatorGone, type PartitionLeader } from '@skarab/connections';
 import { type Api, ErrorCode, findCoordinatorApi, metadataApi, newFindCoordinatorRequest } from '@skarab/protocol';
-import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import type { AdminCluster } from './admin-cluster.ts';
 import { type Outcomes, onlyResult, outcomesOf, toKafkaError } from './outcomes.ts';
 import { errorIn, type PossibleFailure } from './response-errors.ts';
@@ -25,7 +24,7 @@ export async function requestFromLeaders<Partition extends TopicPartition, Resul
   const leaders = new Map<string, PartitionLeader>();
 
   return outcomesOf(access, partitions, {
-    nameOf,
+    nameOf: partitionName,
     send,
     locate: (those) =>
       Promise.all(
@@ -33,14 +32,14 @@ export async function requestFromLeaders<Partition extends TopicPartition, Resul
           try {
             // The timeout is 0 because `outcomesOf` does the retrying.
             const leader = await cluster.leaderOf(partition.topic, partition.partition, 0);
-            leaders.set(nameOf(partition), leader);
+            leaders.set(partitionName(partition), leader);
             return leader.nodeId;
           } catch (error) {
             return toKafkaError(error);
           }
         }),
       ),
-    forget: (partition) => cluster.metadata.markStale(leaders.get(nameOf(partition))!),
+    forget: (partition) => cluster.metadata.markStale(leaders.get(partitionName(partition))!),
   });
 }
 
@@ -144,12 +143,12 @@ export interface QuotaOptions {
 export async function requestFromController<Item, Result>(
   access: AdminCluster,
   items: readonly Item[],
-  nameOf: (item: Item) => string,
+  partitionName: (item: Item) => string,
   send: (items: readonly Item[]) => Promise<ReadonlyMap<string, Result | KafkaError>>,
   { retryOnQuotaViolation = true }: QuotaOptions = {},
 ): Promise<Outcomes<Result>> {
   return outcomesOf(access, items, {
-    nameOf,
+    nameOf: partitionName,
     send: (_, those) => send(those),
     // All items get the same placeholder node ID, because `AdminCluster.send` finds the controller itself.
     locate: (those) => Promise.resolve(those.map(() => 0)),

@@ -1,5 +1,5 @@
 /** Admin calls for share groups and their per-partition start offsets. */
-import type { KafkaError } from '@skarab/base';
+import type { KafkaError, TopicPartition } from '@skarab/base';
 import { CoordinatorType } from '@skarab/connections';
 import {
   alterShareGroupOffsetsApi,
@@ -7,7 +7,6 @@ import {
   describeShareGroupOffsetsApi,
   shareGroupDescribeApi,
 } from '@skarab/protocol';
-import type { TopicPartition } from '../core/consumer/assignment.ts';
 import { authorizedOperations } from './acls.ts';
 import type { AdminCluster } from './admin-cluster.ts';
 import { coordinatorAt, type DescribedGroup, type DescribedMember } from './consumer-groups.ts';

@@ -3,6 +3,7 @@
  *
  * Source: org.apache.kafka.clients.admin.internals, the handlers of these requests.
  */
+import { partitionName, type TopicPartition } from '@skarab/base';
 import { CoordinatorType } from '@skarab/connections';
 import {
   ApiError,
@@ -16,7 +17,6 @@ import {
   type ProducerState,
   writeTxnMarkersApi,
 } from '@skarab/protocol';
-import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import type { AdminCluster } from './admin-cluster.ts';
 import { type Outcomes, onlyResult } from './outcomes.ts';
 import { partitionIndex, partitionOutcomes, partitionsOf, topicsOf } from './partition-lists.ts';
@@ -220,7 +220,7 @@ export function describeProducers(
   };
 
   if (brokerId === undefined) return requestFromLeaders(access, partitions, send);
-  return requestFromNodes(access, partitions, nameOf, () => brokerId, send);
+  return requestFromNodes(access, partitions, partitionName, () => brokerId, send);
 }
 
 function failureText(topic: string, result: PartitionResponse, brokerId: number | undefined): string | null {
@@ -285,5 +285,5 @@ export async function abortTransaction(access: AdminCluster, transaction: Hangin
 /** Formats a transaction as Java's `AbortTransactionSpec` does, for error messages. */
 export function transactionText(transaction: HangingTransaction): string {
   const { producerId, producerEpoch, coordinatorEpoch } = transaction;
-  return `AbortTransactionSpec(topicPartition=${nameOf(transaction)}, producerId=${producerId}, producerEpoch=${producerEpoch}, coordinatorEpoch=${coordinatorEpoch})`;
+  return `AbortTransactionSpec(topicPartition=${partitionName(transaction)}, producerId=${producerId}, producerEpoch=${producerEpoch}, coordinatorEpoch=${coordinatorEpoch})`;
 }

@@ -1,5 +1,5 @@
 /** Fetches whole batches from assigned partitions. It has no group, and never moves a position by itself. */
-import type { Uuid } from '@skarab/base';
+import type { TopicPartition, Uuid } from '@skarab/base';
 import type { RecordBatch } from '@skarab/records';
 import type { ClientError } from '../client-error.ts';
 import type { CallLimits } from '../cluster/call-limits.ts';
@@ -7,7 +7,6 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { type ConsumerOptions, EARLIEST } from '../consumer/consumer-config.ts';
 import { PartitionReader } from '../consumer/partition-reader.ts';
 import type { AssignedPartition } from '../core/consumer/assigned-partition.ts';
-import type { TopicPartition } from '../core/consumer/assignment.ts';
 import type { LastRecord } from '../core/consumer/last-record.ts';
 
 /** The batches of one partition in one response. */

@@ -1,10 +1,9 @@
 /** Defines the consumer options, and derives the settings of the consumer's components from those options. */
 
 import type { Buffer } from 'node:buffer';
-import { ConfigError } from '@skarab/base';
+import { ConfigError, type TopicPartition } from '@skarab/base';
 import { resolveSettings } from '@skarab/config/settings';
 import type { PositionReset, SkippedOffsets } from '../core/consumer/assigned-partition.ts';
-import type { TopicPartition } from '../core/consumer/assignment.ts';
 import type { FetcherSettings } from '../core/consumer/fetcher.ts';
 import type { Stall } from '../core/consumer/stall-watch.ts';
 import type { Topics } from '../core/consumer/topic-selection.ts';

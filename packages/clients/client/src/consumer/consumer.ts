@@ -1,10 +1,9 @@
 /** The consumer's public interface. `RecordSupply` does the work behind it. */
 import type { Buffer } from 'node:buffer';
-import { ConfigError, StateError, type Uuid } from '@skarab/base';
+import { ConfigError, partitionName, StateError, type TopicPartition, type Uuid } from '@skarab/base';
 import type { CallLimits, CallTime } from '../cluster/call-limits.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
 import type { AssignedPartition } from '../core/consumer/assigned-partition.ts';
-import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import { ConsumerRecord } from '../core/consumer/consumer-record.ts';
 import type { Position } from '../core/consumer/fetched-records.ts';
 import type { ClassicGeneration } from '../core/consumer/group-member.ts';
@@ -385,7 +384,7 @@ function timestampOf(place: Exclude<SeekTarget, number>): number {
 
 function offsetsOf(partitions: readonly TopicPartition[], found: ReadonlyMap<string, Position>): OffsetToCommit[] {
   return partitions.flatMap(({ topic, partition }) => {
-    const position = found.get(nameOf({ topic, partition }));
+    const position = found.get(partitionName({ topic, partition }));
     return position === undefined ? [] : [{ topic, partition, offset: position.offset, leaderEpoch: position.epoch }];
   });
 }

@@ -5,7 +5,7 @@
  * replaces a later one.
  * Source: org.apache.kafka.clients.consumer.internals.CommitRequestManager.
  */
-import { TransportError, type Uuid, ZERO_UUID } from '@skarab/base';
+import { partitionName, type TopicPartition, TransportError, type Uuid, ZERO_UUID } from '@skarab/base';
 import { Attempts, type CoordinatorChannel, isCoordinatorGone } from '@skarab/connections';
 import {
   ApiError,
@@ -21,7 +21,6 @@ import {
 import { ClientError, clientError } from '../client-error.ts';
 import { type CallTime, limited } from '../cluster/call-limits.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
-import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import type { Position } from '../core/consumer/fetched-records.ts';
 import type { MemberIdentity } from '../core/consumer/group-member.ts';
 import type { Lifetime } from '../core/consumer/lifetime.ts';
@@ -120,7 +119,7 @@ export class GroupOffsets {
   }
 
   /**
-   * Returns the committed offsets, keyed by `nameOf`. Partitions without an offset are left out. With `requireStable`,
+   * Returns the committed offsets, keyed by `partitionName`. Partitions without an offset are left out. With `requireStable`,
    * it waits for the transactions that have pending offsets.
    *
    * @throws ClientError
@@ -152,7 +151,9 @@ export class GroupOffsets {
     while (this.#pending.length > 0) {
       const commits = this.#pending;
       this.#pending = [];
-      const latest = new Map(commits.flatMap(({ offsets }) => offsets.map((offset) => [nameOf(offset), offset])));
+      const latest = new Map(
+        commits.flatMap(({ offsets }) => offsets.map((offset) => [partitionName(offset), offset])),
+      );
       const deadlineMs = Math.max(...commits.map((commit) => commit.deadlineMs));
       const timeoutMs = Math.max(0, deadlineMs - this.#context.clock.monotonicMs());
       const isAutomatic = commits.every((commit) => commit.isAutomatic);
@@ -164,7 +165,10 @@ export class GroupOffsets {
         for (const { offsets, resolve, reject } of commits) {
           const lost = offsets.find((offset) => !this.#owns(offset));
           if (lost === undefined) resolve();
-          else reject(new ClientError('PARTITION_LOST', `${nameOf(lost)} belongs to another member of the group now`));
+          else
+            reject(
+              new ClientError('PARTITION_LOST', `${partitionName(lost)} belongs to another member of the group now`),
+            );
         }
       } catch (error) {
         const failure = clientError(`cannot commit the offsets of ${this.#coordinator.key}`, error);
@@ -227,7 +231,7 @@ export class GroupOffsets {
       throw new TransportError('BAD_RESPONSE', 'the response lacks the group', { retriable: true });
 
     const results = group.topics.flatMap(({ name: topic, partitions: those }) =>
-      those.map((one) => ({ ...one, name: nameOf({ topic, partition: one.partitionIndex }) })),
+      those.map((one) => ({ ...one, name: partitionName({ topic, partition: one.partitionIndex }) })),
     );
     this.#throwFirst([group.errorCode, ...results.map(({ errorCode }) => errorCode)], memberEpoch, STALE_READER);
 

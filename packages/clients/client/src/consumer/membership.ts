@@ -9,10 +9,11 @@
  * 4. `onRevoked` runs.
  * 5. The group is notified.
  */
+import { partitionName, type TopicPartition } from '@skarab/base';
 import type { CoordinatorChannel, MemberCall } from '@skarab/connections';
 import type { ClientContext } from '../cluster/client-context.ts';
 import type { AssignedPartition } from '../core/consumer/assigned-partition.ts';
-import { type Assignment, nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
+import type { Assignment } from '../core/consumer/assignment.ts';
 import type { GroupMember, Rebalance } from '../core/consumer/group-member.ts';
 import type { PartitionChange } from '../telemetry/client-events.ts';
 import type { ConsumerTelemetry } from '../telemetry/consumer-telemetry.ts';
@@ -123,8 +124,8 @@ export class Membership {
     this.#current = rebalance;
     const { assignment, newPartition, loop, telemetry, context } = this.#deps;
     const startMs = context.clock.monotonicMs();
-    const wanted = new Set(rebalance.partitions.map(nameOf));
-    const leaving = [...assignment].filter((partition) => !wanted.has(nameOf(partition)));
+    const wanted = new Set(rebalance.partitions.map(partitionName));
+    const leaving = [...assignment].filter((partition) => !wanted.has(partitionName(partition)));
     if (!rebalance.isLost) await this.#finishRecords(leaving, rebalance);
 
     // Check that the rebalance is still current, because the group may have removed this member while the member waited

@@ -3,12 +3,11 @@
  *
  * Source: org.apache.kafka.clients.consumer.internals.OffsetFetcher.
  */
-import { TransportError } from '@skarab/base';
+import { partitionName, type TopicPartition, TransportError } from '@skarab/base';
 import { Attempts, type PartitionLeader } from '@skarab/connections';
 import { ApiError, ErrorCode, listOffsetsApi, newListOffsetsPartition, newListOffsetsRequest } from '@skarab/protocol';
 import { type CallLimits, limited } from '../cluster/call-limits.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
-import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import type { Position } from '../core/consumer/fetched-records.ts';
 import { LATEST } from './consumer-config.ts';
 
@@ -32,7 +31,7 @@ export class OffsetLookup {
   }
 
   /**
-   * Returns the offset of the first record at or after `timestamp` in each partition, keyed by `nameOf`. A partition
+   * Returns the offset of the first record at or after `timestamp` in each partition, keyed by `partitionName`. A partition
    * without such a record gets its end offset. The timestamp -1 means the end, and -2 means the start.
    *
    * `onFound` is called as soon as a partition's offset is known, because other partitions may lack a leader for a long
@@ -50,14 +49,14 @@ export class OffsetLookup {
     const { cluster, clock } = this.#context;
     const { settings } = cluster;
     const attempts = new Attempts(settings.retry, settings);
-    const what = `cannot find offsets of ${partitions.map(nameOf)}`;
+    const what = `cannot find offsets of ${partitions.map(partitionName)}`;
 
     return limited({ what, timeoutMs, signal, clock, lastError: () => attempts.lastError }, async () => {
       const found = new Map<string, Position>();
       await attempts.repeat(async () => {
-        const missing = partitions.filter((partition) => !found.has(nameOf(partition)));
+        const missing = partitions.filter((partition) => !found.has(partitionName(partition)));
         await this.#ask(missing, timestamp, (partition, position) => {
-          found.set(nameOf(partition), position);
+          found.set(partitionName(partition), position);
           onFound(partition, position);
         });
       }, timeoutMs);
@@ -129,14 +128,14 @@ export class OffsetLookup {
     const { topics } = await cluster.sendUrgent(nodeId, listOffsetsApi, this.#requestFor(targets, timestamp));
     const results = new Map(
       topics.flatMap(({ name, partitions }) =>
-        partitions.map((result) => [nameOf({ topic: name, partition: result.partitionIndex }), result]),
+        partitions.map((result) => [partitionName({ topic: name, partition: result.partitionIndex }), result]),
       ),
     );
     const positions = new Map<Target<Partition>, Position>();
     let failure: Error | undefined;
 
     for (const target of targets) {
-      const result = results.get(nameOf(target.partition));
+      const result = results.get(partitionName(target.partition));
       if (result?.errorCode === ErrorCode.NONE) {
         positions.set(target, { offset: Number(result.offset), epoch: result.leaderEpoch });
         continue;

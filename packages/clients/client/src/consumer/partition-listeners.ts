@@ -3,7 +3,7 @@
  * running.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { TopicPartition } from '../core/consumer/assignment.ts';
+import type { TopicPartition } from '@skarab/base';
 import type { PartitionChange } from '../telemetry/client-events.ts';
 import type { ConsumerEvents } from './consumer-config.ts';
 

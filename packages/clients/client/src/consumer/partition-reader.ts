@@ -2,13 +2,13 @@
  * Runs the consumer's `Fetcher` for a caller that seeks and takes the records itself. It has no group, and never resets
  * a position.
  */
-import type { Uuid } from '@skarab/base';
+import { partitionName, type TopicPartition, type Uuid } from '@skarab/base';
 import type { CallLimits } from '../cluster/call-limits.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { KeepAlive } from '../cluster/keep-alive.ts';
 import { AssignedPartition } from '../core/consumer/assigned-partition.ts';
-import { Assignment, nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
+import { Assignment } from '../core/consumer/assignment.ts';
 import { type FetchEvents, Fetcher } from '../core/consumer/fetcher.ts';
 import type { LastRecord } from '../core/consumer/last-record.ts';
 import { bytes } from '../serde/serdes.ts';
@@ -93,7 +93,7 @@ export class PartitionReader {
   ): Promise<number[]> {
     const lookup = new OffsetLookup(this.context, { isolationLevel, timeoutMs: this.settings.defaultApiTimeoutMs });
     const found = await lookup.find(partitions, end === 'latest' ? LATEST : EARLIEST, limits);
-    return partitions.map((partition) => found.get(nameOf(partition))!.offset);
+    return partitions.map((partition) => found.get(partitionName(partition))!.offset);
   }
 
   /** Closes the connections. Never rejects. */

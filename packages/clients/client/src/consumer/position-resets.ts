@@ -3,11 +3,10 @@
  *
  * Source: org.apache.kafka.clients.consumer.LogTruncationException, SubscriptionState.maybeCompleteValidation.
  */
-import { StateError } from '@skarab/base';
+import { partitionName, StateError } from '@skarab/base';
 import { ClientError, clientError } from '../client-error.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
 import type { AssignedPartition, PositionReset } from '../core/consumer/assigned-partition.ts';
-import { nameOf } from '../core/consumer/assignment.ts';
 import type { FetchEvents } from '../core/consumer/fetcher.ts';
 import type { ConsumerSettings } from '../settings/consumer-settings.ts';
 import { EARLIEST, resetTimestamp } from './consumer-config.ts';
@@ -25,9 +24,9 @@ export function positionResets(
   const onOutOfRange = (partition: AssignedPartition): void => {
     const timestamp = resetTimestamp(settings, clock.nowMs());
     const { offset } = partition.fetchPosition;
-    logger.warn({ partition: nameOf(partition), offset }, 'the position is not in the log');
+    logger.warn({ partition: partitionName(partition), offset }, 'the position is not in the log');
     if (timestamp === undefined) {
-      const text = `offset ${offset} of ${nameOf(partition)} is not in the log, and autoOffsetReset is none`;
+      const text = `offset ${offset} of ${partitionName(partition)} is not in the log, and autoOffsetReset is none`;
       onError(partition, clientError(text, new StateError('seek to another offset first')));
     } else {
       notify(partition, 'out-of-range');
@@ -40,7 +39,7 @@ export function positionResets(
     onOutOfRange,
     onRecreated: (partition) => {
       if (mayReset) {
-        logger.warn({ partition: nameOf(partition) }, 'the topic was created again: reading it from the start');
+        logger.warn({ partition: partitionName(partition) }, 'the topic was created again: reading it from the start');
         notify(partition, 'recreated');
         partition.restart(EARLIEST);
       } else onOutOfRange(partition);
@@ -49,7 +48,7 @@ export function positionResets(
       onReplaced: (partition) => {
         if (!mayReset) return onOutOfRange(partition);
         logger.warn(
-          { partition: nameOf(partition) },
+          { partition: partitionName(partition) },
           'the log has other records than before: reading it from the start',
         );
         notify(partition, 'truncated');
@@ -58,9 +57,9 @@ export function positionResets(
     }),
     onTruncated: (partition, to) => {
       const { offset } = partition.fetchPosition;
-      const fields = { partition: nameOf(partition), offset, truncatedTo: to.offset };
+      const fields = { partition: partitionName(partition), offset, truncatedTo: to.offset };
       logger.warn(fields, 'records were lost in an unclean election');
-      const text = `${nameOf(partition)} has lost the records from offset ${to.offset} to ${offset}, which this consumer has passed: seek to continue`;
+      const text = `${partitionName(partition)} has lost the records from offset ${to.offset} to ${offset}, which this consumer has passed: seek to continue`;
       if (mayReset) {
         notify(partition, 'truncated');
         partition.seek(to);

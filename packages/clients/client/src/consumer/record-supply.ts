@@ -6,14 +6,14 @@
  * - `Commits` commits offsets.
  * - `ConsumerWatch` detects stalls.
  */
-import { StateError, TimeSlice } from '@skarab/base';
+import { partitionName, StateError, TimeSlice, type TopicPartition } from '@skarab/base';
 import { CoordinatorChannel, CoordinatorType } from '@skarab/connections';
 import { type ClientError, clientError } from '../client-error.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
 import { ClientLifecycle } from '../cluster/client-lifecycle.ts';
 import { KeepAlive } from '../cluster/keep-alive.ts';
 import { AssignedPartition, type Delivery } from '../core/consumer/assigned-partition.ts';
-import { Assignment, nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
+import { Assignment } from '../core/consumer/assignment.ts';
 import { ConsumerWatch } from '../core/consumer/consumer-watch.ts';
 import { Fetcher } from '../core/consumer/fetcher.ts';
 import type { Stall } from '../core/consumer/stall-watch.ts';
@@ -168,8 +168,9 @@ export class RecordSupply {
     this.lifecycle.checkOpen();
     if (this.subscription.isMember || this.subscription.hasTopics)
       throw new StateError('the group assigns the partitions of this consumer: create one without topics for assign()');
-    const wanted = new Set(partitions.map(nameOf));
-    for (const partition of [...this.assignment]) if (!wanted.has(nameOf(partition))) this.assignment.remove(partition);
+    const wanted = new Set(partitions.map(partitionName));
+    for (const partition of [...this.assignment])
+      if (!wanted.has(partitionName(partition))) this.assignment.remove(partition);
     const assigned = partitions.map((partition) => {
       const known = this.assignment.get(partition) ?? this.#newPartition(partition);
       this.assignment.add(known);
@@ -343,7 +344,7 @@ export class RecordSupply {
 
   #onPositionError(partition: AssignedPartition, error: ClientError): void {
     const isOutage = error.retriable && this.#loop.hasContact;
-    const fields = { partition: nameOf(partition), error: error.message };
+    const fields = { partition: partitionName(partition), error: error.message };
     if (isOutage) this.#context.logger.warn(fields, 'looking for the position again');
     else this.#fail(error, partition);
   }
@@ -367,7 +368,7 @@ export class RecordSupply {
       await preparation;
     } catch (error) {
       this.finish(delivery);
-      throw clientError(`cannot read ${nameOf(delivery.partition)}`, error);
+      throw clientError(`cannot read ${partitionName(delivery.partition)}`, error);
     }
   }
 }

@@ -4,9 +4,10 @@
  *
  * A result is applied only if the partition is still waiting for it, so a later seek takes precedence.
  */
+import { partitionName } from '@skarab/base';
 import { ClientError, clientError } from '../client-error.ts';
 import type { AssignedPartition, Start } from '../core/consumer/assigned-partition.ts';
-import { type Assignment, nameOf } from '../core/consumer/assignment.ts';
+import type { Assignment } from '../core/consumer/assignment.ts';
 import type { Position } from '../core/consumer/fetched-records.ts';
 import { EARLIEST } from './consumer-config.ts';
 import type { GroupOffsets } from './group-offsets.ts';
@@ -69,7 +70,7 @@ export class StartingPositions {
     try {
       const found = await this.#lookUp(from, wanted);
       for (const one of wanted)
-        if (one.partition.start === one.start) this.#apply(one, found.get(nameOf(one.partition)));
+        if (one.partition.start === one.start) this.#apply(one, found.get(partitionName(one.partition)));
     } catch (error) {
       const failure = clientError('cannot find the position', error);
       for (const { partition, start } of wanted)
@@ -106,7 +107,7 @@ export class StartingPositions {
       partition.restart(timestamp);
       return;
     }
-    const text = `${nameOf(partition)} has no valid offset, and autoOffsetReset is none: seek to an offset first`;
+    const text = `${partitionName(partition)} has no valid offset, and autoOffsetReset is none: seek to an offset first`;
     this.#sources.onError(partition, new ClientError('NO_OFFSET', text));
   }
 }

@@ -8,7 +8,6 @@ export { ConsumeLoop } from '../consumer/consume-loop.ts';
 export { type CommittedPosition, GroupOffsets } from '../consumer/group-offsets.ts';
 export { PartitionReader } from '../consumer/partition-reader.ts';
 export type { AssignedPartition } from '../core/consumer/assigned-partition.ts';
-export { nameOf } from '../core/consumer/assignment.ts';
 export {
   decodeAssignmentData,
   decodeSubscription,

@@ -1,9 +1,8 @@
 /**
  * Tracks the records that a share consumer has acquired, and the acknowledgements that brokers have not confirmed yet.
  */
-import type { Logger } from '@skarab/base';
+import { type Logger, partitionName, type TopicPartition } from '@skarab/base';
 import { ErrorCode, errorName } from '@skarab/protocol';
-import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import { AcknowledgeType } from '../core/share/share-record.ts';
 import type { AnyShareRecord, ShareSession } from '../core/share/share-session.ts';
 
@@ -153,5 +152,5 @@ function endRenewal(held: Held, isRenewed: boolean): void {
 }
 
 function placeOf(partition: TopicPartition, offset: number): string {
-  return `${nameOf(partition)}@${offset}`;
+  return `${partitionName(partition)}@${offset}`;
 }

@@ -2,7 +2,7 @@
  * Provides a share consumer with records. It joins the group and acquires records. It extends their locks while the
  * application works on them, and then acknowledges them.
  */
-import { ExponentialBackoff, getOrInsert, TimeSlice } from '@skarab/base';
+import { ExponentialBackoff, getOrInsert, partitionName, TimeSlice, type TopicPartition } from '@skarab/base';
 import { CoordinatorChannel, CoordinatorType, type MemberCall } from '@skarab/connections';
 import { type ClientError, clientError } from '../client-error.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
@@ -11,7 +11,6 @@ import { KeepAlive } from '../cluster/keep-alive.ts';
 import { ConsumeLoop } from '../consumer/consume-loop.ts';
 import { InProgressWork, type Worker } from '../consumer/in-progress-work.ts';
 import { prepare } from '../consumer/record-preparation.ts';
-import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import type { RecordSource } from '../core/consumer/consumer-record.ts';
 import { ShareGroupMember } from '../core/share/share-group-member.ts';
 import { AcknowledgeType } from '../core/share/share-record.ts';
@@ -216,7 +215,7 @@ export class ShareSupply {
       await preparation;
     } catch (error) {
       this.finish(record, AcknowledgeType.RELEASE);
-      throw clientError(`cannot read ${nameOf(record)}`, error);
+      throw clientError(`cannot read ${partitionName(record)}`, error);
     }
   }
 
@@ -397,7 +396,7 @@ export class ShareSupply {
   }
 
   #sourceOf({ topic, partition }: TopicPartition): RecordSource {
-    return getOrInsert(this.#sources, nameOf({ topic, partition }), () => {
+    return getOrInsert(this.#sources, partitionName({ topic, partition }), () => {
       const { key, value } = this.#config;
       const contexts = { keyContext: { topic, isKey: true }, valueContext: { topic, isKey: false } };
       return { topic, partition, key, value, ...contexts };

@@ -3,7 +3,7 @@
  * subscribers.
  */
 import { channel } from 'node:diagnostics_channel';
-import type { TopicPartition } from '../core/consumer/assignment.ts';
+import type { TopicPartition } from '@skarab/base';
 import type { Stall } from '../core/consumer/stall-watch.ts';
 
 interface ClientEvent {

@@ -4,10 +4,11 @@
  * Source: org.apache.kafka.clients.consumer.internals (FetchMetricsManager, ConsumerCoordinatorMetrics,
  * KafkaConsumerMetrics), for the names.
  */
+import type { TopicPartition } from '@skarab/base';
 import { type Counter, recentRate, type Summary } from '@skarab/telemetry';
 import type { ClientContext } from '../cluster/client-context.ts';
 import type { Delivery } from '../core/consumer/assigned-partition.ts';
-import type { Assignment, TopicPartition } from '../core/consumer/assignment.ts';
+import type { Assignment } from '../core/consumer/assignment.ts';
 import type { OffsetToCommit } from '../producer/transaction.ts';
 import { offsetsCommitted, type PartitionChange, rebalanced, recordsDelivered } from './client-events.ts';
 import { StallTelemetry } from './stall-telemetry.ts';

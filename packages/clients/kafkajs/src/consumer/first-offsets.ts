@@ -5,6 +5,7 @@
  * that arrived in between. This consumer instead commits the first end offset that it finds. It also remembers that
  * offset, because the commit may fail or be disabled.
  */
+import { partitionName } from '@skarab/base';
 import type { Consumer, OffsetToCommit, TopicPartition } from '@skarab/client';
 import type { Subscriptions } from './subscriptions.ts';
 
@@ -13,8 +14,6 @@ import type { Subscriptions } from './subscriptions.ts';
  * these requests.
  */
 export const POSITION_LIMITS = { timeoutMs: 5000 };
-
-const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
 export class FirstOffsets {
   readonly #subscriptions: Subscriptions;
@@ -36,23 +35,25 @@ export class FirstOffsets {
     // If all topics start at the beginning, the underlying client finds the positions itself.
     if (subscriptions.fromBeginning === true || partitions.length === 0) return [];
 
-    const committed = new Set((await client.committed(partitions)).map(nameOf));
+    const committed = new Set((await client.committed(partitions)).map(partitionName));
     for (const name of committed) this.#ends.delete(name);
-    const fresh = partitions.filter((partition) => !committed.has(nameOf(partition)));
+    const fresh = partitions.filter((partition) => !committed.has(partitionName(partition)));
     const early = fresh.filter(({ topic }) => subscriptions.startOf(topic) === true);
     const late = fresh.filter(({ topic }) => subscriptions.startOf(topic) === false);
-    const unknown = late.filter((partition) => !this.#ends.has(nameOf(partition)));
+    const unknown = late.filter((partition) => !this.#ends.has(partitionName(partition)));
 
     // Ignore failed lookups. If a lookup times out, the underlying client continues it in the background.
     await Promise.allSettled([
       client.seek('earliest', early, POSITION_LIMITS),
       client.seek('latest', unknown, POSITION_LIMITS),
-      ...late.flatMap((one) => (unknown.includes(one) ? [] : [client.seek(this.#ends.get(nameOf(one))!, [one])])),
+      ...late.flatMap((one) =>
+        unknown.includes(one) ? [] : [client.seek(this.#ends.get(partitionName(one))!, [one])],
+      ),
     ]);
 
-    const names = new Set(late.map(nameOf));
-    const ends = client.positions().filter((position) => names.has(nameOf(position)));
-    for (const end of ends) this.#ends.set(nameOf(end), end.offset);
+    const names = new Set(late.map(partitionName));
+    const ends = client.positions().filter((position) => names.has(partitionName(position)));
+    for (const end of ends) this.#ends.set(partitionName(end), end.offset);
     return ends;
   }
 }

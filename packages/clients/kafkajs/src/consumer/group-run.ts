@@ -2,7 +2,7 @@
  * One run of a consumer, which lasts from joining the group until the consumer stops or crashes. A run owns the
  * underlying client, and tracks handlers, commits and paused partitions.
  */
-import { sleep } from '@skarab/base';
+import { partitionName, sleep } from '@skarab/base';
 import type { Consumer, ConsumerOptions, GroupMetadata, OffsetToCommit, TopicPartition } from '@skarab/client';
 import type { Cluster } from '../cluster.ts';
 import type { LocalMember } from '../local-members.ts';
@@ -48,8 +48,6 @@ const MAX_FETCH_BYTES = 10_485_760;
  */
 const MAX_FETCH_WAIT_MS = 500;
 const MAX_INT = 0x7fffffff;
-
-const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
 export class GroupRun implements LocalMember {
   readonly client: Consumer;
@@ -150,8 +148,8 @@ export class GroupRun implements LocalMember {
    * assigns it.
    */
   async seek(position: TopicPartitionOffset): Promise<void> {
-    const name = nameOf(position);
-    if (this.#positioning.has(name) || !this.client.assignment.some((assigned) => nameOf(assigned) === name)) {
+    const name = partitionName(position);
+    if (this.#positioning.has(name) || !this.client.assignment.some((assigned) => partitionName(assigned) === name)) {
       this.#seeks.set(name, position);
       return;
     }
@@ -219,7 +217,7 @@ export class GroupRun implements LocalMember {
   async #position(partitions: readonly TopicPartition[]): Promise<void> {
     const { firstOffsets, config, logger } = this.#deps;
     const warn = ({ message }: Error): void => logger.warn(`Cannot commit the first offsets: ${message}`);
-    for (const partition of partitions) this.#positioning.add(nameOf(partition));
+    for (const partition of partitions) this.#positioning.add(partitionName(partition));
 
     try {
       const ends = await firstOffsets.apply(this.client, partitions);
@@ -230,7 +228,7 @@ export class GroupRun implements LocalMember {
         for (const end of ends) this.commits.onResolved(end, 0);
       });
     } finally {
-      for (const name of partitions.map(nameOf)) {
+      for (const name of partitions.map(partitionName)) {
         const seek = this.#seeks.get(name);
         this.#positioning.delete(name);
         this.#seeks.delete(name);

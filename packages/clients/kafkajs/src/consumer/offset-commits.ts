@@ -1,7 +1,7 @@
 /**
  * Commits the offsets of messages that a handler has processed.
  */
-import type { Clock } from '@skarab/base';
+import { type Clock, partitionName } from '@skarab/base';
 import type { Consumer, OffsetToCommit, TopicPartition } from '@skarab/client';
 import type { TopicOffsets } from '../producer/transaction.ts';
 import type { ConsumerRunConfig, OffsetsByTopicPartition } from './consumer-config.ts';
@@ -9,8 +9,6 @@ import type { ConsumerRunConfig, OffsetsByTopicPartition } from './consumer-conf
 export interface CommitNotice {
   readonly topics: { readonly topic: string; readonly partitions: { partition: number | string; offset: string }[] }[];
 }
-
-const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
 export class OffsetCommits {
   readonly #consumer: Consumer;
@@ -40,14 +38,14 @@ export class OffsetCommits {
 
   /** Call this when messages have been processed. */
   onResolved(partition: TopicPartition, count: number): void {
-    const name = nameOf(partition);
+    const name = partitionName(partition);
     if (!this.#committed.has(name)) this.#committed.set(name, -1);
     this.#resolvedCount += count;
   }
 
   /** Call this when partitions go to other members. */
   forget(partitions: readonly TopicPartition[]): void {
-    for (const partition of partitions) this.#committed.delete(nameOf(partition));
+    for (const partition of partitions) this.#committed.delete(partitionName(partition));
   }
 
   uncommitted(): OffsetsByTopicPartition {
@@ -100,12 +98,12 @@ export class OffsetCommits {
   /** Call this when these offsets have been committed for the group, for example by a transaction. */
   onStored(offsets: readonly OffsetToCommit[]): void {
     for (const offset of offsets)
-      if (this.#committed.has(nameOf(offset))) this.#committed.set(nameOf(offset), offset.offset);
+      if (this.#committed.has(partitionName(offset))) this.#committed.set(partitionName(offset), offset.offset);
   }
 
   #pending(): OffsetToCommit[] {
     return this.#consumer.positions().filter((position) => {
-      const committed = this.#committed.get(nameOf(position));
+      const committed = this.#committed.get(partitionName(position));
       return committed !== undefined && committed !== position.offset;
     });
   }

@@ -14,12 +14,3 @@ export class StreamsError extends KafkaError {
 export function throwTopologyError(sentence: string): never {
   throw new StreamsError('TOPOLOGY', sentence);
 }
-
-export function messageOf(error: unknown): string {
-  try {
-    return String(error instanceof Error ? error.message : error);
-  } catch {
-    // User code can throw anything, such as an object without a prototype.
-    return Object.prototype.toString.call(error);
-  }
-}

@@ -1,9 +1,9 @@
 /** The untyped form of a stream, and the basic helpers with which the DSL adds nodes and validates options. */
-import { type Duration, durationMs, nearest } from '@skarab/base';
+import { type Duration, durationMs, messageOf, nearest } from '@skarab/base';
 import type { Serde } from '@skarab/client';
 import { type SinkSpec, sink } from '../core/operators/sink.ts';
 import { Codec } from '../core/state/codec.ts';
-import { messageOf, throwTopologyError } from '../core/streams-error.ts';
+import { throwTopologyError } from '../core/streams-error.ts';
 import type { Operator } from '../core/task/processor-node.ts';
 import type { TaskContext } from '../core/task/task-context.ts';
 import type { Graph } from '../core/topology/graph.ts';

@@ -21,9 +21,9 @@
  * The reader has its own connections and works in short time slices, so restoration and running tasks do not block each
  * other.
  */
-import { TimeSlice } from '@skarab/base';
+import { partitionName, TimeSlice } from '@skarab/base';
 import type { Cluster, ConsumerOptions } from '@skarab/client';
-import { type AssignedPartition, nameOf, PartitionReader } from '@skarab/client/internal';
+import { type AssignedPartition, PartitionReader } from '@skarab/client/internal';
 import { checkRecordVersion } from '../core/formats/record-version.ts';
 import { readTimesRecord } from '../core/formats/saved-times.ts';
 import { changelogApplier } from '../core/state/changelog-applier.ts';
@@ -101,7 +101,7 @@ export class ChangelogReader {
     { stateManager, guard, topics, telemetry, config }: ReaderDependencies,
   ) {
     const mismatch = (what: string) => (assigned: AssignedPartition) =>
-      this.#restores.get(assigned)?.end(new CorruptedStateError(`${nameOf(assigned)} ${what}`));
+      this.#restores.get(assigned)?.end(new CorruptedStateError(`${partitionName(assigned)} ${what}`));
     this.#stateManager = stateManager;
     this.#config = config;
     this.#telemetry = telemetry;
@@ -192,12 +192,12 @@ export class ChangelogReader {
     // Retention has emptied the log up to and including the marker, which the store does not need.
     if (checkpoint.isAtMarker && firstOffset === checkpoint.offset + 1)
       Object.assign(checkpoint, { offset: firstOffset, isAtMarker: false });
-    if (checkpoint.topicId !== topicId) throw new CorruptedStateError(`${nameOf(place)} was created again`);
+    if (checkpoint.topicId !== topicId) throw new CorruptedStateError(`${partitionName(place)} was created again`);
     // Accept a checkpoint beyond the end if `end` is `stable`. A standby or an earlier process may have read past the
     // current last stable offset.
     if (checkpoint.offset < firstOffset! || (checkpoint.offset > endOffset && end !== 'stable'))
       throw new CorruptedStateError(
-        `the local state is at offset ${checkpoint.offset} of ${nameOf(place)}, which is not between ${firstOffset} and ${endOffset}`,
+        `the local state is at offset ${checkpoint.offset} of ${partitionName(place)}, which is not between ${firstOffset} and ${endOffset}`,
       );
 
     changelog.store.lag = Math.max(0, endOffset - checkpoint.offset);

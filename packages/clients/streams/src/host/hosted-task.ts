@@ -14,8 +14,7 @@
  *
  * A task that changes between active and standby is closed and reopened, which drops its caches.
  */
-import { sleep } from '@skarab/base';
-import { nameOf } from '@skarab/client/internal';
+import { partitionName, sleep } from '@skarab/base';
 import { type AssignedTask, taskName } from '../core/runtime/assignment.ts';
 import type { TaskOffset } from '../core/task/task-ports.ts';
 import { inputsOf, type Subtopology, tableInputsOf } from '../core/topology/plan.ts';
@@ -168,7 +167,8 @@ export class HostedTask {
     while (!signal.aborted) {
       await sleep(context.clock, PARTITION_CHECK_MS, signal);
       const count = signal.aborted ? 0 : await this.#partitionCountOf(topic).catch(() => 0);
-      if (partition < count && !signal.aborted) interrupt(new Error(`${nameOf({ topic, partition })} was added`));
+      if (partition < count && !signal.aborted)
+        interrupt(new Error(`${partitionName({ topic, partition })} was added`));
     }
   }
 
@@ -192,7 +192,7 @@ export class HostedTask {
     const places = topics.map((topic) => ({ topic, partition: this.id.partition }));
     const found = await this.#dependencies.group.committed(places, signal);
     return places.flatMap((place) => {
-      const position = found.get(nameOf(place));
+      const position = found.get(partitionName(place));
       return position === undefined
         ? []
         : [{ topic: place.topic, offset: position.offset, metadata: position.metadata }];

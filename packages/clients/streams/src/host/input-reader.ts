@@ -1,6 +1,7 @@
 /** Finds the start offsets of the active tasks' input partitions, and fetches their records. */
+import { partitionName } from '@skarab/base';
 import { ClientError, type Cluster, type ConsumerOptions, type TopicPartition } from '@skarab/client';
-import { type AssignedPartition, nameOf, PartitionReader } from '@skarab/client/internal';
+import { type AssignedPartition, PartitionReader } from '@skarab/client/internal';
 import type { StreamsSettings } from './streams-settings.ts';
 
 /** An input partition with the offset at which the task starts, and its current end offset. */
@@ -39,8 +40,8 @@ export class InputReader {
   constructor(cluster: Cluster, options: ConsumerOptions<never, never>, { wake, interrupt, fail }: InputEvents) {
     const halt = (assigned: AssignedPartition, what: string, restartOffset?: number): void => {
       assigned.hasFailed = true;
-      if (restartOffset !== undefined) this.#restarts.set(nameOf(assigned), restartOffset);
-      interrupt(new ClientError('OFFSET_OUT_OF_RANGE', `${nameOf(assigned)} ${what}`));
+      if (restartOffset !== undefined) this.#restarts.set(partitionName(assigned), restartOffset);
+      interrupt(new ClientError('OFFSET_OUT_OF_RANGE', `${partitionName(assigned)} ${what}`));
     };
     this.reader = new PartitionReader(cluster, options, {
       onError: (assigned, error) => {
@@ -69,7 +70,7 @@ export class InputReader {
     ]);
 
     return inputs.map(({ topic, partition, committedOffset, reset }, index) => {
-      const name = nameOf({ topic, partition });
+      const name = partitionName({ topic, partition });
       const [first, endOffset] = [firsts[index]!, stables[index]!];
       const wanted =
         committedOffset === undefined ? -1 : Math.min(committedOffset, this.#restarts.get(name) ?? committedOffset);
@@ -98,7 +99,7 @@ export class InputReader {
    */
   start(input: InputStart): AssignedPartition {
     const assigned = this.reader.seek(input, input.offset);
-    this.#restarts.delete(nameOf(input));
+    this.#restarts.delete(partitionName(input));
     assigned.endOffset = input.endOffset;
     assigned.highWatermark = input.highWatermark;
     assigned.respondedAtMs = this.reader.context.clock.monotonicMs();

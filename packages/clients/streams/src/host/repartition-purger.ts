@@ -2,9 +2,8 @@
  * Deletes records from repartition topics once they are processed and committed. These topics cannot use time-based
  * retention, because their records may have arbitrarily old timestamps.
  */
-import type { Clock, Timer } from '@skarab/base';
+import { type Clock, messageOf, partitionName, type Timer } from '@skarab/base';
 import { type Admin, type Cluster, createAdmin, type OffsetToCommit } from '@skarab/client';
-import { nameOf } from '@skarab/client/internal';
 import type { MemberDependencies } from './member-dependencies.ts';
 
 const TIMEOUT_MS = 5000;
@@ -28,7 +27,7 @@ export class RepartitionPurger {
   }
 
   onCommitted(offsets: readonly OffsetToCommit[]): void {
-    for (const offset of offsets) if (this.#topics.has(offset.topic)) this.#pending.set(nameOf(offset), offset);
+    for (const offset of offsets) if (this.#topics.has(offset.topic)) this.#pending.set(partitionName(offset), offset);
     if (this.#pending.size > 0)
       this.#timer ??= this.#clock.after(this.#dependencies.config.purgeIntervalMs, () => void this.#purge());
   }
@@ -60,7 +59,7 @@ export class RepartitionPurger {
         });
         await this.#admin.deleteRecords(points, { timeoutMs: TIMEOUT_MS });
       } catch (error) {
-        const message = `cannot purge the repartition topics now: ${(error as Error).message}`;
+        const message = `cannot purge the repartition topics now: ${messageOf(error)}`;
         this.#dependencies.telemetry.report({ type: 'waiting', message });
       }
     });

@@ -5,9 +5,9 @@
  * state and would notice nothing. It would send its whole input again before the counting task had even been restored.
  * So these checks concern the whole application, and every member makes them.
  */
-import { backoffMs, KafkaError, sleep } from '@skarab/base';
+import { backoffMs, KafkaError, partitionName, sleep } from '@skarab/base';
 import type { TopicPartition } from '@skarab/client';
-import { type ClientContext, type CommittedPosition, nameOf } from '@skarab/client/internal';
+import type { ClientContext, CommittedPosition } from '@skarab/client/internal';
 import { ChangelogStamps } from '../core/runtime/changelog-stamps.ts';
 import { findChangelogInputs } from '../core/topology/changelog-inputs.ts';
 import { inputsOf, type Plan, type StorePlan, type Subtopology, type TopicConfigs } from '../core/topology/plan.ts';
@@ -232,12 +232,12 @@ export class StartChecks {
 
     const partitions = [...former.values()].flatMap((one) => one.partitions);
     const committed = await group.committed(partitions, signal);
-    const rests = partitions.map((place) => ({ ...place, offset: committed.get(nameOf(place))?.offset }));
+    const rests = partitions.map((place) => ({ ...place, offset: committed.get(partitionName(place))?.offset }));
     const left = await topics.findRecords(rests, signal);
     if (left === undefined) return;
     telemetry.failCheck(
       'REPARTITION_NOT_DRAINED',
-      `${nameOf(left)} has unprocessed records, and the topology no longer reads that topic`,
+      `${partitionName(left)} has unprocessed records, and the topology no longer reads that topic`,
       'pause the producers and run the earlier topology until it has no lag, or delete the topic',
     );
   }

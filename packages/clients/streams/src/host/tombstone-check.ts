@@ -8,8 +8,8 @@
  * the log at least `delete.retention.ms` ago. So an old store is kept if nothing that it lacks was compacted, and a
  * young one is kept in any case.
  */
+import { partitionName } from '@skarab/base';
 import type { TopicPartition } from '@skarab/client';
-import { nameOf } from '@skarab/client/internal';
 import type { TopicInspector } from './topic-inspector.ts';
 
 /** The part of `delete.retention.ms` that is trusted. The rest is a margin for clocks that differ. */
@@ -34,5 +34,5 @@ export async function explainGap(
     retentionMs === undefined
       ? 'its delete.retention.ms cannot be read without an ACL for DESCRIBE_CONFIGS'
       : `the local state is older than its delete.retention.ms of ${retentionMs}`;
-  return `${nameOf(place)} may have lost tombstones in a compaction, and ${reason}`;
+  return `${partitionName(place)} may have lost tombstones in a compaction, and ${reason}`;
 }

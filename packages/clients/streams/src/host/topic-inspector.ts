@@ -1,7 +1,7 @@
 /** Asks the brokers about topics: their IDs, their configurations, and whether they have records. */
-import { KafkaError, type Uuid } from '@skarab/base';
+import { KafkaError, partitionName, type Uuid } from '@skarab/base';
 import { type Cluster, createAdmin, type TopicPartition } from '@skarab/client';
-import { type AssignedPartition, type ClientContext, nameOf, PartitionReader } from '@skarab/client/internal';
+import { type AssignedPartition, type ClientContext, PartitionReader } from '@skarab/client/internal';
 import { ErrorCode, metadataApi, newMetadataRequest, newMetadataRequestTopic } from '@skarab/protocol';
 import type { TopicConfigs } from '../core/topology/plan.ts';
 
@@ -98,7 +98,7 @@ export class TopicInspector {
     const { promise, resolve, reject } = Promise.withResolvers<LogRange | undefined>();
     const open = new Map<AssignedPartition, { readonly range: LogRange; readonly endOffset: number }>();
     const onChanged = (assigned: AssignedPartition): void =>
-      reject(new KafkaError('OFFSET_OUT_OF_RANGE', `${nameOf(assigned)} has changed`, { retriable: true }));
+      reject(new KafkaError('OFFSET_OUT_OF_RANGE', `${partitionName(assigned)} has changed`, { retriable: true }));
     const onStepped = (): void => {
       for (const [assigned, { range, endOffset }] of open) {
         try {

@@ -1,7 +1,6 @@
 /** Tells the running tasks how far the writers of their repartition topics have come; see `UpstreamProgress`. */
-import { KafkaError, sleep } from '@skarab/base';
+import { KafkaError, partitionName, sleep } from '@skarab/base';
 import type { TopicPartition } from '@skarab/client';
-import { nameOf } from '@skarab/client/internal';
 import { metadataApi, newMetadataRequest, newMetadataRequestTopic } from '@skarab/protocol';
 import { UpstreamProgress } from '../core/runtime/upstream-progress.ts';
 import type { UpstreamReport } from '../core/task/task-ports.ts';
@@ -81,7 +80,7 @@ export class UpstreamWatcher {
     ]);
     const partitions = places.map((place, index) => ({
       ...place,
-      committed: committed.get(nameOf(place)),
+      committed: committed.get(partitionName(place)),
       endOffset: ends[index]!,
     }));
     const byTopic = Map.groupBy(partitions, ({ topic }) => topic);

@@ -6,6 +6,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { messageOf } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import type { Progress } from '@skarab/command-line';
 import type { BenchOptions } from '../options.ts';
@@ -87,7 +88,7 @@ export class ClientBench {
       await this.#checkCount(options.topic, result['sent']);
       run = { case: one.name, client, result };
     } catch (error) {
-      run = { case: one.name, client, result: {}, error: error instanceof Error ? error.message : String(error) };
+      run = { case: one.name, client, result: {}, error: messageOf(error) };
     }
     this.#runs.push(run);
     this.#progress.print(`${one.name} ${client}: ${run.error ?? JSON.stringify(run.result)}`);

@@ -3,6 +3,7 @@
  *
  * Usage: node driver-process.ts CLIENT CASE OPTIONS (`CaseOptions` as JSON)
  */
+import { messageOf } from '@skarab/base';
 import { type CaseOptions, clientCases } from './client-cases.ts';
 import type { OpenDriver } from './client-driver.ts';
 
@@ -12,7 +13,7 @@ function end(result: object): void {
   process.stdout.write(`\n${JSON.stringify(result)}\n`, () => process.exit());
 }
 
-const fail = (error: unknown): void => end({ error: error instanceof Error ? error.message : String(error) });
+const fail = (error: unknown): void => end({ error: messageOf(error) });
 
 // Some libraries throw in callbacks, and some stop without an error. Report both cases as failures.
 process.once('uncaughtException', fail);

@@ -12,6 +12,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { messageOf } from '@skarab/base';
 import {
   awaitLeaders,
   connect,
@@ -116,6 +117,6 @@ for await (const line of createInterface(process.stdin)) {
   try {
     print(`RESULT ${asJson(await run(load, new Options(words)))}`);
   } catch (error) {
-    print(`ERROR ${(error instanceof Error ? error.message : String(error)).replaceAll(/\s+/g, ' ')}`);
+    print(`ERROR ${(messageOf(error)).replaceAll(/\s+/g, ' ')}`);
   }
 }

@@ -5,7 +5,7 @@
  * It uses Skarab's own listener and codecs, so its CPU time is also the minimum that Skarab's network layer costs. It
  * serves only the APIs that the load generators need.
  */
-import { silentLogger, systemClock, toBytes } from '@skarab/base';
+import { messageOf, silentLogger, systemClock, toBytes } from '@skarab/base';
 import { type FrameHandler, Listener, openFramePool, type PeerConnection, type ResponseChunks } from '@skarab/network';
 import {
   ApiKey,
@@ -99,7 +99,7 @@ export class NullBroker {
       else respond(this.#respondTo(request));
       this.#pool.release(frame);
     } catch (error) {
-      connection.close(error instanceof Error ? error.message : String(error));
+      connection.close(messageOf(error));
     }
   }
 

@@ -2,7 +2,7 @@
  * Reads the messages that `skarab dev --seed` produces: one JSON object per line, with topic, value, key, headers,
  * partition and timestamp.
  */
-import { KafkaError } from '@skarab/base';
+import { KafkaError, messageOf } from '@skarab/base';
 import { type NewMessage, toNewMessage, toRecord } from '@skarab/testing/new-message';
 
 export interface SeedMessage {
@@ -24,7 +24,7 @@ export function parseSeedFile(path: string, text: string): SeedMessage[] {
 
 /** Returns an error that names the line of a message. */
 export function seedError(place: string, cause: unknown): KafkaError {
-  return new KafkaError('SEED', `${place}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+  return new KafkaError('SEED', `${place}: ${messageOf(cause)}`, { cause });
 }
 
 function parseLine(line: string, place: string): SeedMessage {

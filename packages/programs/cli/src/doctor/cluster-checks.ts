@@ -3,6 +3,7 @@
  * configurations that put data at risk.
  */
 import { isIP } from 'node:net';
+import { listed } from '@skarab/base';
 import { formatProperties, sharedHosts, sharesHost } from '@skarab/config';
 import type { Address, ClientConnection, ClientTls } from '@skarab/connections';
 import {
@@ -103,23 +104,23 @@ export function topicFindings({ topics, brokers }: Pick<MetadataResponse, 'topic
   const findings: Finding[] = [];
   if (offline.length > 0) {
     const advice = 'They can be neither written nor read: start the brokers that have their replicas.';
-    findings.push(failed('Topics', `no leader: ${listed(offline)}`, advice));
+    findings.push(failed('Topics', `no leader: ${listed(offline, ', ', MAX_NAMES)}`, advice));
   }
 
   if (lagging.length > 0) {
     const advice = 'Another failure could make them unavailable: look for brokers that are down, slow or full.';
-    findings.push(warning('Topics', `under-replicated: ${listed(lagging)}`, advice));
+    findings.push(warning('Topics', `under-replicated: ${listed(lagging, ', ', MAX_NAMES)}`, advice));
   }
 
   if (single.length > 0) {
     const advice = 'Records are lost with the disk of one broker: add replicas with kafka-reassign-partitions.sh.';
-    findings.push(warning('Topics', `a single replica: ${listed(single)}`, advice));
+    findings.push(warning('Topics', `a single replica: ${listed(single, ', ', MAX_NAMES)}`, advice));
   }
 
   if (onOneHost.length > 0) {
     const advice =
       'They fail together with that host: move a replica to another one with kafka-reassign-partitions.sh.';
-    findings.push(warning('Topics', `several replicas on one host: ${listed(onOneHost)}`, advice));
+    findings.push(warning('Topics', `several replicas on one host: ${listed(onOneHost, ', ', MAX_NAMES)}`, advice));
   }
 
   if (findings.length > 0) return findings;
@@ -132,11 +133,6 @@ export function topicFindings({ topics, brokers }: Pick<MetadataResponse, 'topic
 }
 
 const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
-
-function listed(names: readonly string[]): string {
-  const more = names.length - MAX_NAMES;
-  return names.slice(0, MAX_NAMES).join(', ') + (more > 0 ? ` and ${more} more` : '');
-}
 
 interface Risk {
   readonly name: string;

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { getCompileCacheDir } from 'node:module';
 import { isSea } from 'node:sea';
-import { lacksSse42, slowPaths, startThread } from '@skarab/base';
+import { lacksSse42, messageOf, slowPaths, startThread } from '@skarab/base';
 import { canSendFile } from '@skarab/network/sendfile';
 import { loadNative } from '@skarab/records/crc32c';
 import manifest from '../../package.json' with { type: 'json' };
@@ -52,6 +52,6 @@ async function checkThreads(hasAddon: boolean): Promise<Finding> {
     return ok('Threads', 'worker threads start, for the cleaner, disks, Parquet and plugins');
   } catch (error) {
     const advice = 'Check that the installation is complete, and the limit on processes (ulimit -u, pids.max).';
-    return failed('Threads', `cannot start a worker thread: ${(error as Error).message}`, advice);
+    return failed('Threads', `cannot start a worker thread: ${messageOf(error)}`, advice);
   }
 }

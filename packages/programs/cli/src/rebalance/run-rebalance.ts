@@ -1,7 +1,7 @@
 /** The interactive flow of `skarab rebalance`. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { hostname, userInfo } from 'node:os';
-import { KafkaError, nearest, sleep, systemClock } from '@skarab/base';
+import { KafkaError, messageOf, nearest, sleep, systemClock } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { type ProgramContext, Progress, UsageError } from '@skarab/command-line';
 import { readClientProperties } from '@skarab/command-line/client-properties';
@@ -118,7 +118,7 @@ function readPlan(path: string): Proposal {
   try {
     json = readFileSync(path, 'utf8');
   } catch (error) {
-    throw new UsageError(`cannot read the plan: ${(error as Error).message}`);
+    throw new UsageError(`cannot read the plan: ${messageOf(error)}`);
   }
   return parsePlan(json);
 }
@@ -127,7 +127,7 @@ function savePlan(proposal: Proposal, path: string, values: Values, { stderr }: 
   try {
     writeFileSync(path, `${JSON.stringify(proposal, null, 2)}\n`);
   } catch (error) {
-    throw new UsageError(`cannot save the plan: ${(error as Error).message}`);
+    throw new UsageError(`cannot save the plan: ${messageOf(error)}`);
   }
   stderr.write(`The plan is saved. To execute it, run:\n  ${formatApplyCommand(path, values)}\n`);
   return 0;

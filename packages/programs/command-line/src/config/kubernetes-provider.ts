@@ -8,7 +8,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { matchesGlob } from 'node:path';
-import { ConfigError } from '@skarab/base';
+import { ConfigError, messageOf } from '@skarab/base';
 import type { ConfigProvider } from '@skarab/config';
 import { requestSync } from '@skarab/http-client';
 import type { Environment } from '../options/environment.ts';
@@ -54,7 +54,7 @@ function readResource(kind: Kind, path: string, env: Environment): ReadonlyMap<s
   try {
     response = requestSync(url, { ...LIMITS, headers, ca });
   } catch (error) {
-    throw failure((error as Error).message);
+    throw failure(messageOf(error));
   }
 
   if (response.status === 404) throw providerError(`${kind} ${name} in namespace ${namespace} not found`);

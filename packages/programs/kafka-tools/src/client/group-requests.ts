@@ -1,9 +1,9 @@
 /** Requests for consumer groups and their committed offsets. */
+import { partitionName } from '@skarab/base';
 import type { CommittedOffset, GroupListing, GroupType } from '@skarab/client';
 import { listGroupOffsets, listGroups, type Outcomes, onlyResult } from '@skarab/client/admin';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from './admin-client.ts';
-import { partitionName } from './leader-requests.ts';
 
 /** Types of groups whose members are consumers. */
 export const CONSUMER_GROUP_TYPES = ['Classic', 'Consumer'] as const;

@@ -1,4 +1,5 @@
 /** The partitions of topics, and their leaders. */
+import { partitionName } from '@skarab/base';
 import type { TopicPartition } from '@skarab/client';
 import { allResults, describeTopics } from '@skarab/client/admin';
 import type { AdminClient } from './admin-client.ts';
@@ -7,8 +8,6 @@ export interface PartitionWithLeader extends TopicPartition {
   /** The leader's broker ID, or null if the partition has none. */
   readonly leader: number | null;
 }
-
-export const partitionName = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
 /**
  * Returns the partitions of the given topics, keyed by `partitionName`.

@@ -1,5 +1,5 @@
 /** Writes the lines of standard input to a topic. Source: org.apache.kafka.tools.ConsoleProducer. */
-import { KafkaError, StateError } from '@skarab/base';
+import { KafkaError, messageOf, StateError } from '@skarab/base';
 import { Kafka, type ProducerRecord } from '@skarab/client';
 import { toNewMessage, toRecord } from '@skarab/testing/new-message';
 import { mergedProperties } from '../client-options.ts';
@@ -79,7 +79,7 @@ function jsonParser(): LineParser {
         headers: headers?.map((header) => [header.key, header.value] as const) ?? [],
       };
     } catch (error) {
-      throw new StateError(`line ${lineNumber}: ${(error as Error).message}`);
+      throw new StateError(`line ${lineNumber}: ${messageOf(error)}`);
     }
   };
 }

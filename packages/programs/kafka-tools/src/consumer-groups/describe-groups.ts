@@ -1,10 +1,10 @@
 /** `--describe` of `skarab consumer-groups`: offsets with lag, members, or the state. */
-import { StateError } from '@skarab/base';
+import { partitionName, StateError } from '@skarab/base';
 import type { ConsumerGroupDescription, ConsumerGroupMember, TopicPartition } from '@skarab/client';
 import { allResults, describeConsumerGroups } from '@skarab/client/admin';
 import type { AdminClient } from '../client/admin-client.ts';
 import { committedOffsets, listConsumerGroups } from '../client/group-requests.ts';
-import { byPartition, leadersOf, partitionName, topicsOf } from '../client/leader-requests.ts';
+import { byPartition, leadersOf, topicsOf } from '../client/leader-requests.ts';
 import { type Column, tableText } from '../columns.ts';
 import { offsetsAt } from '../group-tools/new-offsets.ts';
 import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';

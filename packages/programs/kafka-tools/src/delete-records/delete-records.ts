@@ -1,9 +1,8 @@
 /** Deletes the records of each partition up to the offset that a JSON file specifies. */
-import { KafkaError, StateError } from '@skarab/base';
+import { KafkaError, partitionName, StateError } from '@skarab/base';
 import type { DeletionPoint } from '@skarab/client';
 import { deleteRecords as deleteThem } from '@skarab/client/admin';
 import { apiException } from '../client/api-exception.ts';
-import { partitionName } from '../client/leader-requests.ts';
 import { duplicatesIn, parseObject, readTextFile } from '../input-file.ts';
 import type { DeleteRecordsContext } from './delete-records-options.ts';
 

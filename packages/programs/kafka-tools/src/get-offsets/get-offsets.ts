@@ -1,9 +1,8 @@
 /** Prints the offsets of the selected partitions. */
-import { KafkaError, StateError } from '@skarab/base';
+import { KafkaError, partitionName, StateError } from '@skarab/base';
 import type { OffsetSpec, TopicPartition } from '@skarab/client';
 import { listOffsets } from '@skarab/client/admin';
 import { apiException } from '../client/api-exception.ts';
-import { partitionName } from '../client/leader-requests.ts';
 import { topicPattern } from '../topic-pattern.ts';
 import { allTopics } from '../topics/find-topics.ts';
 import type { GetOffsetsContext } from './get-offsets-options.ts';

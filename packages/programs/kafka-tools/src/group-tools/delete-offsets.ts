@@ -1,12 +1,13 @@
 /** `--delete-offsets` of the tools for consumer groups and streams groups. */
 
+import { partitionName } from '@skarab/base';
 import type { TopicPartition } from '@skarab/client';
 import { deleteGroupOffsets as deleteThem } from '@skarab/client/admin';
 import type { Output } from '@skarab/command-line';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
 import { apiException } from '../client/api-exception.ts';
-import { leadersOf, partitionName } from '../client/leader-requests.ts';
+import { leadersOf } from '../client/leader-requests.ts';
 import { tableText } from '../columns.ts';
 import { parseTopicPartitions } from './topic-partitions.ts';
 

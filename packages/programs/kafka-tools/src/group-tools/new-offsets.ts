@@ -3,12 +3,12 @@
  * org.apache.kafka.tools.OffsetsUtils.
  */
 
-import { StateError } from '@skarab/base';
+import { partitionName, StateError } from '@skarab/base';
 import type { OffsetSpec, TopicPartition } from '@skarab/client';
 import { allResults, listOffsets } from '@skarab/client/admin';
 import { type Output, UsageError } from '@skarab/command-line';
 import type { AdminClient } from '../client/admin-client.ts';
-import { byPartition, leadersOf, partitionName, topicsOf } from '../client/leader-requests.ts';
+import { byPartition, leadersOf, topicsOf } from '../client/leader-requests.ts';
 import { columns, widthOf } from '../columns.ts';
 import { readTextFile } from '../input-file.ts';
 import type { ToolContext } from '../kafka-tool.ts';

@@ -1,10 +1,9 @@
 /** Elects leaders and reports the outcome of each partition. */
-import { KafkaError, StateError } from '@skarab/base';
+import { KafkaError, partitionName, StateError } from '@skarab/base';
 import type { ElectionType, TopicPartition } from '@skarab/client';
 import { electLeaders as electThem, type Outcomes } from '@skarab/client/admin';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import { apiException } from '../client/api-exception.ts';
-import { partitionName } from '../client/leader-requests.ts';
 import { duplicatesIn, readJsonFile } from '../input-file.ts';
 import { deprecationText } from '../tool-arguments.ts';
 import type { LeaderElectionContext } from './leader-election-options.ts';

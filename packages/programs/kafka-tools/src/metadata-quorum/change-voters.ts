@@ -1,7 +1,7 @@
 /** `add-controller` and `remove-controller` of `skarab metadata-quorum`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { KafkaError, StateError, type Uuid } from '@skarab/base';
+import { KafkaError, messageOf, StateError, type Uuid } from '@skarab/base';
 import type { VoterEndpoint } from '@skarab/client';
 import { addVoter, removeVoter, unregisterController } from '@skarab/client/admin';
 import { parseProperties } from '@skarab/config';
@@ -40,7 +40,7 @@ export async function removeController({ args, stdout, connect }: ToolContext): 
   try {
     checkUuidText(voterDirectoryId);
   } catch (error) {
-    throw new StateError(`Failed to parse --controller-directory-id: ${(error as Error).message}`);
+    throw new StateError(`Failed to parse --controller-directory-id: ${messageOf(error)}`);
   }
 
   const client = args.has('dry-run') ? undefined : await connect();

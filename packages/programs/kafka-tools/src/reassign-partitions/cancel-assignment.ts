@@ -1,6 +1,7 @@
 /** `--cancel` of `skarab reassign-partitions`. */
+import { partitionName } from '@skarab/base';
 import { alterReassignments, listReassignments } from '@skarab/client/admin';
-import { byPartition, partitionName } from '../client/leader-requests.ts';
+import { byPartition } from '../client/leader-requests.ts';
 import { TerseFailure } from '../terse-failure.ts';
 import { placesOf } from './current-assignment.ts';
 import { DEFAULT_MOVE_TIMEOUT_MS, errorLines } from './execute-assignment.ts';

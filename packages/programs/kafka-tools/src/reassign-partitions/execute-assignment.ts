@@ -1,9 +1,9 @@
 /** `--execute` of `skarab reassign-partitions`. */
-import { KafkaError, StateError } from '@skarab/base';
+import { KafkaError, partitionName, StateError } from '@skarab/base';
 import { alterReassignments, listReassignments, type Outcomes } from '@skarab/client/admin';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
-import { byPartition, partitionName } from '../client/leader-requests.ts';
+import { byPartition } from '../client/leader-requests.ts';
 import { duplicatesIn } from '../input-file.ts';
 import { TerseFailure } from '../terse-failure.ts';
 import { directoriesOf, partitionsOfExisting } from './current-assignment.ts';

@@ -1,6 +1,7 @@
 /** `--list` of `skarab reassign-partitions`. */
+import { partitionName } from '@skarab/base';
 import { listReassignments } from '@skarab/client/admin';
-import { byPartition, partitionName } from '../client/leader-requests.ts';
+import { byPartition } from '../client/leader-requests.ts';
 import type { ReassignContext } from './reassign-partitions-options.ts';
 
 export async function printReassignments({ args, stdout, connect }: ReassignContext): Promise<void> {

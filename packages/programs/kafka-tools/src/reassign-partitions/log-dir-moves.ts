@@ -1,11 +1,10 @@
 /** Moves of replicas between the log directories of their broker. */
 
-import { foregroundClock, KafkaError, StateError, sleep } from '@skarab/base';
+import { foregroundClock, KafkaError, partitionName, StateError, sleep } from '@skarab/base';
 import type { ReplicaLocation } from '@skarab/client';
 import { alterReplicaLogDirs } from '@skarab/client/admin';
 import type { Output } from '@skarab/command-line';
 import type { AdminClient } from '../client/admin-client.ts';
-import { partitionName } from '../client/leader-requests.ts';
 import { TerseFailure } from '../terse-failure.ts';
 import { byReplica, type ReplicaDirectory, replicaName } from './reassignment-file.ts';
 

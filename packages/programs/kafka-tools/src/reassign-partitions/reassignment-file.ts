@@ -1,7 +1,7 @@
 /** The JSON of reassignments, as --execute reads it and --generate prints it. */
-import { StateError } from '@skarab/base';
+import { partitionName, StateError } from '@skarab/base';
 import type { TopicPartition } from '@skarab/client';
-import { byPartition, partitionName } from '../client/leader-requests.ts';
+import { byPartition } from '../client/leader-requests.ts';
 import { readJsonFile } from '../input-file.ts';
 
 export interface PartitionReplicas extends TopicPartition {

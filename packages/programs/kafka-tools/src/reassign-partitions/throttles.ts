@@ -1,10 +1,10 @@
 /** The configurations that limit the traffic of reassignments. */
 
+import { partitionName } from '@skarab/base';
 import type { ConfigChange, OngoingReassignment, TopicPartition } from '@skarab/client';
 import { allResults, alterConfigs } from '@skarab/client/admin';
 import type { Output } from '@skarab/command-line';
 import type { AdminClient } from '../client/admin-client.ts';
-import { partitionName } from '../client/leader-requests.ts';
 import type { PartitionReplicas } from './reassignment-file.ts';
 
 const REPLICATION_RATES = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate'];

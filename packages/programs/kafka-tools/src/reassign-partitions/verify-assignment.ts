@@ -1,9 +1,10 @@
 /** `--verify` of `skarab reassign-partitions`. */
 
+import { partitionName } from '@skarab/base';
 import type { TopicPartition } from '@skarab/client';
 import { listReassignments } from '@skarab/client/admin';
 import type { Output } from '@skarab/command-line';
-import { byPartition, partitionName, topicsOf } from '../client/leader-requests.ts';
+import { byPartition, topicsOf } from '../client/leader-requests.ts';
 import { partitionsOf, placesOf } from './current-assignment.ts';
 import { isMoving, moveState } from './log-dir-moves.ts';
 import type { ReassignContext } from './reassign-partitions-options.ts';

@@ -1,5 +1,5 @@
 /** Fetches the same partitions from all their replicas. */
-import { KafkaError, type Uuid } from '@skarab/base';
+import { KafkaError, partitionName, type Uuid } from '@skarab/base';
 import type { TopicPartition } from '@skarab/client';
 import type { ClusterClient } from '@skarab/connections';
 import {
@@ -13,7 +13,6 @@ import {
   withVersions,
 } from '@skarab/protocol';
 import { iterateBatches } from '@skarab/records';
-import { partitionName } from '../client/leader-requests.ts';
 import type { FetchedReplica } from './compare-replicas.ts';
 
 /**

@@ -4,10 +4,9 @@
  * A broker that does not respond delays the verification of its partitions. Source:
  * org.apache.kafka.tools.ReplicaVerificationTool.
  */
-import { foregroundClock, StateError, sleep } from '@skarab/base';
+import { foregroundClock, partitionName, StateError, sleep } from '@skarab/base';
 import { dateFormat } from '@skarab/base/dates';
 import type { AdminClient } from '../client/admin-client.ts';
-import { partitionName } from '../client/leader-requests.ts';
 import { offsetsAt } from '../group-tools/new-offsets.ts';
 import { outputsOf } from '../json-output.ts';
 import { DEFAULT_DATE_FORMAT } from '../perf-tools/default-date-format.ts';

@@ -1,5 +1,5 @@
 /** `--delete`, `--delete-offsets` and `--reset-offsets` of `skarab share-groups`. */
-import { KafkaError, StateError } from '@skarab/base';
+import { KafkaError, partitionName, StateError } from '@skarab/base';
 import {
   alterShareGroupOffsets,
   deleteShareGroupOffsets,
@@ -11,7 +11,6 @@ import {
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
 import { apiException } from '../client/api-exception.ts';
-import { partitionName } from '../client/leader-requests.ts';
 import { columns, widthOf } from '../columns.ts';
 import { deletePresentGroups, type GroupKind } from '../group-tools/delete-groups.ts';
 import { GROUP_ERRORS } from '../group-tools/delete-offsets.ts';

@@ -1,8 +1,8 @@
 /** Reads the offsets of a share group for the tool. Kafka's tool silently leaves out the partitions with errors. */
+import { partitionName } from '@skarab/base';
 import type { ListedShareGroupOffsets } from '@skarab/client';
 import { listShareGroupOffsets, onlyResult } from '@skarab/client/admin';
 import type { AdminClient } from '../client/admin-client.ts';
-import { partitionName } from '../client/leader-requests.ts';
 import type { ShareGroupsContext } from './share-groups-options.ts';
 
 /**

@@ -1,6 +1,7 @@
 /**
  * `version-mapping` and `feature-dependencies`: prints the feature levels of Kafka's releases and their dependencies.
  */
+import { messageOf } from '@skarab/base';
 import {
   defaultLevel,
   LATEST_PRODUCTION_METADATA_VERSION,
@@ -98,7 +99,7 @@ function terse<T>(action: () => T): T {
   try {
     return action();
   } catch (error) {
-    throw new TerseFailure((error as Error).message);
+    throw new TerseFailure(messageOf(error));
   }
 }
 

@@ -2,11 +2,10 @@
  * The new offsets of the input topics of a Kafka Streams application. Source: org.apache.kafka.tools.StreamsResetter.
  */
 
-import { StateError } from '@skarab/base';
+import { partitionName, StateError } from '@skarab/base';
 import type { CommittedOffset, TopicPartition } from '@skarab/client';
 import type { Output } from '@skarab/command-line';
 import type { AdminClient } from '../client/admin-client.ts';
-import { partitionName } from '../client/leader-requests.ts';
 import { offsetsAt } from '../group-tools/new-offsets.ts';
 import type { NewOffset } from '../group-tools/offsets-csv.ts';
 import { parseDateTime, parseDuration } from '../group-tools/reset-time.ts';

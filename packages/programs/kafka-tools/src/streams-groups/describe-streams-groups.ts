@@ -1,10 +1,10 @@
 /** `--list` and `--describe` of `skarab streams-groups`. */
 
+import { partitionName } from '@skarab/base';
 import type { StreamsAssignment, StreamsGroupDescription, TopicPartition } from '@skarab/client';
 import { describeStreamsGroups as describeThem, listGroups, onlyResult } from '@skarab/client/admin';
 import type { AdminClient } from '../client/admin-client.ts';
 import { committedOffsets } from '../client/group-requests.ts';
-import { partitionName } from '../client/leader-requests.ts';
 import { columns, tableText, widthOf } from '../columns.ts';
 import { offsetsAt, sortPartitions } from '../group-tools/new-offsets.ts';
 import { printGroupList } from '../group-tools/print-group-list.ts';

@@ -1,5 +1,6 @@
 /** `--reset-offsets` of `skarab streams-groups`. */
 
+import { partitionName } from '@skarab/base';
 import type { TopicPartition } from '@skarab/client';
 import { allResults, alterGroupOffsets, describeStreamsGroups, listGroups } from '@skarab/client/admin';
 import { UsageError } from '@skarab/command-line';
@@ -7,7 +8,6 @@ import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
 import { apiException } from '../client/api-exception.ts';
 import { committedOffsets, foundGroup } from '../client/group-requests.ts';
-import { partitionName } from '../client/leader-requests.ts';
 import { columns } from '../columns.ts';
 import { deleteTopics, internalTopicsOf } from '../group-tools/internal-topics.ts';
 import { checkPartitions, namedPartitions, newOffsets, sortPartitions } from '../group-tools/new-offsets.ts';

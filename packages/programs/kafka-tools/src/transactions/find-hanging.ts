@@ -2,7 +2,7 @@
  * `find-hanging` of `skarab transactions`. It finds transactions that are open on a partition, although their
  * coordinator does not know them or considers them complete.
  */
-import { KafkaError, StateError } from '@skarab/base';
+import { KafkaError, partitionName, StateError } from '@skarab/base';
 import type { ActiveProducer, TopicPartition } from '@skarab/client';
 import {
   allResults,
@@ -13,7 +13,6 @@ import {
   listTransactions,
 } from '@skarab/client/admin';
 import type { AdminClient } from '../client/admin-client.ts';
-import { partitionName } from '../client/leader-requests.ts';
 import type { ToolContext } from '../kafka-tool.ts';
 import { printTable } from '../table.ts';
 import { explained } from './explained.ts';

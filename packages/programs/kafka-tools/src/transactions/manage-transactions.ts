@@ -1,6 +1,6 @@
 /** The subcommands of `skarab transactions` that operate on transactional IDs. */
+import { partitionName } from '@skarab/base';
 import { describeTransactions, fenceProducers, listTransactions, onlyResult } from '@skarab/client/admin';
-import { partitionName } from '../client/leader-requests.ts';
 import type { ToolContext } from '../kafka-tool.ts';
 import { printTable } from '../table.ts';
 import { explained } from './explained.ts';

@@ -1,9 +1,8 @@
 /** The subcommands of `skarab transactions` that operate on the producers of a partition. */
-import { StateError } from '@skarab/base';
+import { partitionName, StateError } from '@skarab/base';
 import type { HangingTransaction, TopicPartition } from '@skarab/client';
 import { abortTransaction, describeProducers, onlyResult, transactionText } from '@skarab/client/admin';
 import type { AdminClient } from '../client/admin-client.ts';
-import { partitionName } from '../client/leader-requests.ts';
 import type { ToolContext } from '../kafka-tool.ts';
 import { printTable } from '../table.ts';
 import { explained } from './explained.ts';

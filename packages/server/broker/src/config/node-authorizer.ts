@@ -1,6 +1,6 @@
 /** Creates the authorizer that `authorizer.class.name` configures. */
 import { readFileSync } from 'node:fs';
-import { type Clock, ConfigError, type LevelledLogger } from '@skarab/base';
+import { type Clock, ConfigError, type LevelledLogger, messageOf } from '@skarab/base';
 import type { BrokerConfig, OpaAuthorizerSettings } from '@skarab/config';
 import { type AclsImage, StandardAuthorizer } from '@skarab/metadata';
 import {
@@ -56,6 +56,6 @@ function readStore(path: string): Buffer {
   try {
     return readFileSync(path);
   } catch (error) {
-    throw new ConfigError('opa.authorizer.truststore.path', path, (error as Error).message);
+    throw new ConfigError('opa.authorizer.truststore.path', path, messageOf(error));
   }
 }

@@ -4,6 +4,7 @@
  *
  * Source: kafka.server.ReplicaManager.handleProduceAppend.
  */
+import { partitionName } from '@skarab/base';
 import type { VerificationGuard } from '@skarab/log';
 import { ErrorCode, errorName } from '@skarab/protocol';
 import { RecordBatch } from '@skarab/records';
@@ -56,7 +57,7 @@ export function soleProducerOf(batches: readonly TransactionalBatch[]): Transact
 }
 
 /**
- * Verifies the batches of one producer. Returns a map from `keyOf(topic, partition)` to the result for that partition.
+ * Verifies the batches of one producer. Returns a map from `partitionName` to the result for that partition.
  */
 export async function verifyProduce(
   verification: TransactionVerification,
@@ -76,10 +77,5 @@ export async function verifyProduce(
     const message = `Unable to verify the partition has been added to the transaction. Underlying error: ${errorName(errorCode)}`;
     return { errorCode: ErrorCode.NOT_ENOUGH_REPLICAS, message };
   });
-  return new Map(batches.map(({ topic, partition }, index) => [keyOf(topic, partition), verdicts[index]!]));
-}
-
-/** The map key of a partition. */
-export function keyOf(topic: string, partition: number): string {
-  return `${topic}-${partition}`;
+  return new Map(batches.map(({ topic, partition }, index) => [partitionName({ topic, partition }), verdicts[index]!]));
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Buffer } from 'node:buffer';
-import type { Clock } from '@skarab/base';
+import { type Clock, messageOf } from '@skarab/base';
 import type { FrameHandler, PeerConnection, ResponseChunks } from '@skarab/network';
 import { ErrorCode } from '@skarab/protocol';
 import type { AuthenticationResult, SaslAuthenticator } from '@skarab/security';
@@ -90,7 +90,7 @@ export class AuthenticationStep implements FrameHandler {
     try {
       sasl.authenticate(frame, nowMs, onDone);
     } catch (error) {
-      connection.close(`malformed authentication request: ${error instanceof Error ? error.message : error}`);
+      connection.close(`malformed authentication request: ${messageOf(error)}`);
     }
   }
 }

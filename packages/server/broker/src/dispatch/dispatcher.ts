@@ -8,7 +8,7 @@
  */
 
 import { Buffer } from 'node:buffer';
-import type { Clock, Logger } from '@skarab/base';
+import { type Clock, type Logger, messageOf } from '@skarab/base';
 import type { FrameHandler, FramePool, PeerConnection, ResponseChunks } from '@skarab/network';
 import {
   ApiKey,
@@ -262,8 +262,4 @@ export class Dispatcher implements FrameHandler {
     if (!connection.isClosed)
       respond(encodeResponseFrame(correlationId, ApiKey.API_VERSIONS, 0, encodeApiVersionsResponse, message));
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

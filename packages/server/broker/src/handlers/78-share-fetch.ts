@@ -6,6 +6,7 @@
  * records. A member above consumer_byte_rate still gets its records, because they are acquired, and is throttled
  * afterwards (KIP-13, KIP-219). One response never exceeds what the quota allows at once.
  */
+import { partitionKeyOf } from '@skarab/base';
 import {
   EMPTY_BYTES,
   ErrorCode,
@@ -27,7 +28,7 @@ import { type AcknowledgementResult, acknowledgeAll } from '../share/acknowledge
 import type { ShareConsumers } from '../share/share-consumers.ts';
 import { ShareFetch, type ShareFetchResult } from '../share/share-fetch.ts';
 import type { SessionFetch } from '../share/share-session-cache.ts';
-import { partitionKeyOf, type TopicIdPartition } from '../share/topic-id-partition.ts';
+import type { TopicIdPartition } from '../share/topic-id-partition.ts';
 import { parseAcknowledgements } from './requested-acknowledgements.ts';
 
 const RENEW_VERSION = 2;

@@ -3,7 +3,7 @@
  *
  * Source: KIP-631, kafka.server.BrokerLifecycleManager.
  */
-import { type Clock, type Logger, StateError, sleep, type Timer, type Uuid } from '@skarab/base';
+import { type Clock, type Logger, messageOf, StateError, sleep, type Timer, type Uuid } from '@skarab/base';
 import {
   type BrokerHeartbeatRequest,
   type BrokerHeartbeatResponse,
@@ -110,7 +110,7 @@ export class BrokerLifecycle {
         },
         (error: unknown) => {
           logger.debug({ error: String(error) }, 'registration failed');
-          reason = error instanceof Error ? error.message : String(error);
+          reason = messageOf(error);
           return ErrorCode.NOT_CONTROLLER;
         },
       );

@@ -7,7 +7,7 @@
  * Source: kafka.server.DefaultAutoTopicCreationManager (createStreamsInternalTopics,
  * getStreamsInternalTopicCreationErrors), ExpiringErrorCache.
  */
-import type { Clock, Logger } from '@skarab/base';
+import { type Clock, type Logger, messageOf } from '@skarab/base';
 import type { RequestOrigin } from '@skarab/metadata';
 import { type CreatableTopic, ErrorCode, errorName, newCreateTopicsRequest } from '@skarab/protocol';
 import type { SendCreateTopics } from './auto-topic-creation.ts';
@@ -55,7 +55,7 @@ export class StreamsTopicCreation {
       (error: unknown) => {
         for (const { name } of wanted) {
           this.#inFlight.delete(name);
-          this.#remember(name, error instanceof Error ? error.message : String(error), errorTtlMs);
+          this.#remember(name, messageOf(error), errorTtlMs);
         }
       },
     );

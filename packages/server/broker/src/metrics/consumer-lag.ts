@@ -4,7 +4,7 @@
  * Before each scrape, the end offset of each partition is looked up, from its leader if necessary. Past end offsets are
  * kept to estimate the age of an offset. Nothing is computed or stored unless metrics are scraped.
  */
-import { type Clock, nextTurn, withDeadline } from '@skarab/base';
+import { type Clock, nextTurn, partitionName, withDeadline } from '@skarab/base';
 import type { CommittedOffset, TopicPartition } from '@skarab/coordinator';
 import { OffsetHistory } from './offset-history.ts';
 
@@ -49,7 +49,7 @@ export class ConsumerLag {
     const lookups: Promise<void>[] = [];
 
     for (const at of committedOffsets()) {
-      const key = keyOf(at);
+      const key = partitionName(at);
       if (ends.has(key)) continue;
 
       const end = this.#ends.get(key) ?? { offset: -1, history: new OffsetHistory() };
@@ -74,12 +74,10 @@ export class ConsumerLag {
   *positions(): Generator<GroupPosition> {
     const nowMs = this.#options.clock.monotonicMs();
     for (const committed of this.#options.committedOffsets()) {
-      const end = this.#ends.get(keyOf(committed));
+      const end = this.#ends.get(partitionName(committed));
       if (end === undefined || end.offset < 0) continue;
       const lag = Math.max(0, end.offset - committed.offset);
       yield { ...committed, lag, lagSeconds: end.history.ageOf(committed.offset, nowMs) / 1000 };
     }
   }
 }
-
-const keyOf = ({ topic, partition }: TopicPartition): string => `${topic} ${partition}`;

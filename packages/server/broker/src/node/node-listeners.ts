@@ -4,7 +4,7 @@
  */
 
 import { hostname } from 'node:os';
-import { type Clock, getOrInsert, type Logger, memoryShare, type Random } from '@skarab/base';
+import { type Clock, getOrInsert, type Logger, memoryShare, messageOf, type Random } from '@skarab/base';
 import type { BrokerConfig, Endpoint, SecurityProtocol } from '@skarab/config';
 import { lookUpAddresses } from '@skarab/connections';
 import type { MetadataImage, RegisteredEndpoint } from '@skarab/metadata';
@@ -220,7 +220,7 @@ export class NodeListeners {
     } catch (error) {
       await listener?.stop(0);
       tls.release(name);
-      const fields = { listener: name, error: (error as Error).message };
+      const fields = { listener: name, error: messageOf(error) };
       logger.error(
         fields,
         'cannot open a listener that was added to the configuration; remove it, or restart the node',

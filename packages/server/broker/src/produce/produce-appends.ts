@@ -2,7 +2,7 @@
  * Appends the batches of one produce request, and builds its response. Source:
  * kafka.server.KafkaApis.handleProduceRequest.
  */
-import { type Clock, TimeSlice, toBytes, ZERO_UUID } from '@skarab/base';
+import { type Clock, partitionName, TimeSlice, toBytes, ZERO_UUID } from '@skarab/base';
 import type { BatchInspector, Inspection } from '@skarab/log';
 import {
   ErrorCode,
@@ -15,7 +15,7 @@ import {
 } from '@skarab/protocol';
 import { validateProduceBatches } from '@skarab/records';
 import type { Audit } from '@skarab/security';
-import { keyOf, type ProduceVerdict } from '../coordinator/produce-verification.ts';
+import type { ProduceVerdict } from '../coordinator/produce-verification.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { isInternalTopic } from '../metadata/internal-topics.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
@@ -205,7 +205,7 @@ export class ProduceAppends {
       return undefined;
     }
 
-    const verdict = this.#verdicts?.get(keyOf(topic, result.index));
+    const verdict = this.#verdicts?.get(partitionName({ topic, partition: result.index }));
     if (verdict !== undefined && 'message' in verdict) {
       fail(result, verdict.errorCode, verdict.message);
       return undefined;

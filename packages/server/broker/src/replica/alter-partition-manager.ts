@@ -6,7 +6,7 @@
  * to that partition's callback. Each partition has at most one proposal pending.
  * Source: org.apache.kafka.server.AlterPartitionManager (DefaultAlterPartitionManager); KIP-497.
  */
-import type { Clock, Logger, Timer } from '@skarab/base';
+import { type Clock, type Logger, partitionKeyOf, type Timer } from '@skarab/base';
 import { withMinLeaderEpoch } from '@skarab/metadata';
 import {
   type AlterPartitionRequest,
@@ -50,7 +50,7 @@ export class AlterPartitionManager {
 
   /** Queues a proposal. The result is OPERATION_NOT_ATTEMPTED if the partition already has a pending proposal. */
   submit(proposal: IsrProposal, onResult: (result: IsrProposalResult) => void): void {
-    const key = keyOf(proposal.topicId, proposal.partition);
+    const key = partitionKeyOf(proposal);
     if (this.#pending.has(key)) {
       this.#options.clock.soon(() => onResult({ errorCode: ErrorCode.OPERATION_NOT_ATTEMPTED }));
       return;
@@ -137,11 +137,11 @@ export class AlterPartitionManager {
       for (const { partitionIndex, errorCode, leaderEpoch, partitionEpoch, isr } of partitions) {
         const result =
           errorCode === ErrorCode.NONE ? { errorCode: 0 as const, leaderEpoch, partitionEpoch, isr } : { errorCode };
-        results.set(keyOf(topicId, partitionIndex), result);
+        results.set(partitionKeyOf({ topicId, partition: partitionIndex }), result);
       }
     }
     for (const { proposal, onResult } of sent) {
-      const key = keyOf(proposal.topicId, proposal.partition);
+      const key = partitionKeyOf(proposal);
       const result = results.get(key);
       if (result === undefined) continue;
       // Remove the proposal before calling its callback, because the callback may submit the partition's next proposal.
@@ -149,8 +149,4 @@ export class AlterPartitionManager {
       onResult(result);
     }
   }
-}
-
-function keyOf(topicId: string, partition: number): string {
-  return `${topicId}\u0000${partition}`;
 }

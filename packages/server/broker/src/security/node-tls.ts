@@ -6,7 +6,7 @@
  * JVM Kafka notices a changed file only when the broker's configuration is altered.
  */
 
-import { type Clock, ConfigError, getOrInsert, type Logger, StateError, type Timer } from '@skarab/base';
+import { type Clock, ConfigError, getOrInsert, type Logger, messageOf, StateError, type Timer } from '@skarab/base';
 import type { BrokerConfig, DynamicBrokerConfig, Endpoint, SecurityProtocol } from '@skarab/config';
 import type { Dialer } from '@skarab/connections';
 import {
@@ -180,7 +180,7 @@ export class NodeTls {
         logger.info(fields, 'new connections use the certificates that were just read');
       } catch (error) {
         logger.error(
-          { ...fields, error: (error as Error).message },
+          { ...fields, error: messageOf(error) },
           'cannot use the new certificates; the previous ones remain in use',
         );
       }

@@ -3,10 +3,11 @@
  *
  * Source: kafka.server.KafkaApis (validateAcknowledgementBatches, handleAcknowledgements).
  */
+import { partitionKeyOf } from '@skarab/base';
 import { type AcknowledgementBatch, AcknowledgeType } from '@skarab/coordinator';
 import { ErrorCode } from '@skarab/protocol';
 import type { SharePartitionManager } from './share-partition-manager.ts';
-import { partitionKeyOf, type TopicIdPartition } from './topic-id-partition.ts';
+import type { TopicIdPartition } from './topic-id-partition.ts';
 
 /** The acknowledgements of one partition, as received. */
 interface PartitionAcknowledgements {

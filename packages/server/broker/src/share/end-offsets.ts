@@ -4,6 +4,7 @@
  *
  * Source: org.apache.kafka.coordinator.group.NetworkPartitionMetadataClient (KIP-1226).
  */
+import { partitionName } from '@skarab/base';
 import { BatchPerBroker, type NodeChannels } from '@skarab/connections';
 import type { TopicPartition } from '@skarab/coordinator';
 import {
@@ -38,7 +39,7 @@ export class EndOffsets {
   constructor(options: EndOffsetsOptions) {
     this.#options = options;
     this.#batches = new BatchPerBroker({
-      keyOf,
+      keyOf: partitionName,
       send: (brokerId, partitions) => this.#listOffsets(brokerId, partitions),
     });
   }
@@ -68,20 +69,18 @@ export class EndOffsets {
       const response = await this.#options.peers.send(brokerId, listOffsetsApi, request);
       const endOffsets = endOffsetsIn(response);
       const unknown = { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION };
-      return partitions.map((at) => endOffsets.get(keyOf(at)) ?? unknown);
+      return partitions.map((at) => endOffsets.get(partitionName(at)) ?? unknown);
     } catch {
       return partitions.map(() => ({ errorCode: ErrorCode.NETWORK_EXCEPTION }));
     }
   }
 }
 
-const keyOf = ({ topic, partition }: TopicPartition): string => `${topic} ${partition}`;
-
 function endOffsetsIn({ topics }: ListOffsetsResponse): ReadonlyMap<string, EndOffset> {
   return new Map(
     topics.flatMap(({ name, partitions }) =>
       partitions.map(({ partitionIndex, errorCode, offset }) => [
-        keyOf({ topic: name, partition: partitionIndex }),
+        partitionName({ topic: name, partition: partitionIndex }),
         errorCode === ErrorCode.NONE ? { offset: Number(offset) } : { errorCode },
       ]),
     ),

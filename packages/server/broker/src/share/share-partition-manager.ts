@@ -5,7 +5,7 @@
  * when the group's last member disconnects.
  * Source: kafka.server.share.SharePartitionManager, SharePartitionCache.
  */
-import { type Clock, getOrInsert } from '@skarab/base';
+import { type Clock, getOrInsert, partitionKeyOf } from '@skarab/base';
 import type { AcknowledgementBatch, ShareProblem } from '@skarab/coordinator';
 import { ErrorCode } from '@skarab/protocol';
 import type { ReplicaSet } from '../replica/replica-set.ts';
@@ -13,7 +13,7 @@ import type { DeadLetterQueues } from './dead-letters/dead-letter-queues.ts';
 import type { ShareGroupSettings } from './share-group-settings.ts';
 import { SharePartitionHost } from './share-partition-host.ts';
 import type { SharePersister } from './share-persister.ts';
-import { partitionKeyOf, type TopicIdPartition } from './topic-id-partition.ts';
+import type { TopicIdPartition } from './topic-id-partition.ts';
 
 interface SharePartitionManagerOptions {
   readonly replicas: ReplicaSet;

@@ -4,7 +4,8 @@
  *
  * Source: org.apache.kafka.server.share.session.ShareSession, CachedSharePartition, ShareSessionContext.
  */
-import { partitionKeyOf, type TopicIdPartition } from './topic-id-partition.ts';
+import { partitionKeyOf } from '@skarab/base';
+import type { TopicIdPartition } from './topic-id-partition.ts';
 
 /** The epochs of requests that start and end a session. */
 export const INITIAL_EPOCH = 0;

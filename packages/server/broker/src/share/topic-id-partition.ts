@@ -9,8 +9,3 @@ export interface TopicIdPartition {
   readonly topic: string | null;
   readonly partition: number;
 }
-
-/** Returns a map key that depends only on topic ID and partition index. */
-export function partitionKeyOf({ topicId, partition }: Pick<TopicIdPartition, 'topicId' | 'partition'>): string {
-  return `${topicId}:${partition}`;
-}

@@ -6,7 +6,7 @@
  * a tombstone removes it. Deciders have their own files.
  * Source: org.apache.kafka.coordinator.share.ShareCoordinatorShard.
  */
-import { getOrInsert, type Uuid } from '@skarab/base';
+import { getOrInsert, partitionKeyOf, type Uuid } from '@skarab/base';
 import type { CoordinatorShard, ReplaySource, ShardEnvironment } from '../runtime/coordinator-shard.ts';
 import type { Timeline } from '../runtime/timeline.ts';
 import { TimelineMap } from '../runtime/timeline-map.ts';
@@ -46,7 +46,7 @@ export class ShareStateShard implements CoordinatorShard<ShareRecord> {
   readonly redundantOffsets: RedundantOffsets;
   readonly #timeline: Timeline;
   /**
-   * The states, keyed first by group ID and then by the result of `partitionOf`. A single combined string key would be
+   * The states, keyed first by group ID and then by the result of `partitionKeyOf`. A single combined string key would be
    * slow: a group ID may have 32,767 characters, and V8 hashes long strings by their length alone.
    */
   readonly #groups: TimelineMap<string, TimelineMap<string, SharePartitionState>>;
@@ -61,7 +61,7 @@ export class ShareStateShard implements CoordinatorShard<ShareRecord> {
 
   /** Returns the state of a key, including uncommitted writes. */
   get(key: SharePartitionKey): SharePartitionState | undefined {
-    return this.#groups.get(key.groupId)?.get(partitionOf(key));
+    return this.#groups.get(key.groupId)?.get(partitionKeyOf(key));
   }
 
   *states(): Generator<SharePartitionState> {
@@ -98,12 +98,12 @@ export class ShareStateShard implements CoordinatorShard<ShareRecord> {
 
   #set(state: SharePartitionState): void {
     const { key } = state;
-    getOrInsert(this.#groups, key.groupId, () => new TimelineMap(this.#timeline)).set(partitionOf(key), state);
+    getOrInsert(this.#groups, key.groupId, () => new TimelineMap(this.#timeline)).set(partitionKeyOf(key), state);
   }
 
   #delete(key: SharePartitionKey): void {
     const states = this.#groups.get(key.groupId);
-    states?.delete(partitionOf(key));
+    states?.delete(partitionKeyOf(key));
     if (states?.size === 0) this.#groups.delete(key.groupId);
   }
 
@@ -115,8 +115,6 @@ export class ShareStateShard implements CoordinatorShard<ShareRecord> {
 
   onUnloaded(): void {}
 }
-
-const partitionOf = ({ topicId, partition }: SharePartitionKey): string => `${topicId}:${partition}`;
 
 function afterUpdate(
   key: SharePartitionKey,

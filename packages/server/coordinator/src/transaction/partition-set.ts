@@ -1,11 +1,7 @@
 /**
  * The partitions of a transaction: an immutable set, grouped by topic.
  */
-
-export interface TopicPartition {
-  readonly topic: string;
-  readonly partition: number;
-}
+import type { TopicPartition } from '@skarab/base';
 
 export class PartitionSet {
   static readonly empty = new PartitionSet(new Map());

@@ -8,7 +8,8 @@
  * This progress is not persisted. After a load, all prepared transactions start again, so markers may be written twice.
  * Source: kafka.coordinator.transaction.TransactionMarkerChannelManager.
  */
-import type { PartitionSet, TopicPartition } from './partition-set.ts';
+import type { TopicPartition } from '@skarab/base';
+import type { PartitionSet } from './partition-set.ts';
 import type { WriteMarkersEffect } from './transaction-effects.ts';
 import type { TransactionMetadata } from './transaction-metadata.ts';
 

@@ -1,9 +1,9 @@
 /**
  * The effects of the transaction coordinator, in addition to those of the runtime.
  */
+import type { TopicPartition } from '@skarab/base';
 import type { ErrorCode } from '@skarab/protocol';
 import type { RuntimeEffect, TransactionEnd } from '../runtime/effects.ts';
-import type { TopicPartition } from './partition-set.ts';
 import type { TransactionRequestKind, TransactionResponse } from './transaction-requests.ts';
 
 /**

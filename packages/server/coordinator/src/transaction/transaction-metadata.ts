@@ -3,8 +3,8 @@
  *
  * Source: org.apache.kafka.coordinator.transaction.TransactionMetadata.
  */
-import { assert } from '@skarab/base';
-import { PartitionSet, type TopicPartition } from './partition-set.ts';
+import { assert, type TopicPartition } from '@skarab/base';
+import { PartitionSet } from './partition-set.ts';
 import type { TransactionState } from './transaction-state.ts';
 
 export const NO_PRODUCER_ID = -1;

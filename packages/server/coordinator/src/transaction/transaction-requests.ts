@@ -2,13 +2,13 @@
  * The requests of the transaction coordinator, by kind. These types do not depend on API versions: the broker's request
  * handlers convert to and from them.
  */
+import type { TopicPartition } from '@skarab/base';
 import type {
   DescribeTransactionsResponseTransactionState,
   ErrorCode,
   ListTransactionsRequest,
   ListTransactionsResponse,
 } from '@skarab/protocol';
-import type { TopicPartition } from './partition-set.ts';
 
 export interface ProducerIdAndEpoch {
   readonly producerId: number;

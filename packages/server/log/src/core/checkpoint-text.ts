@@ -8,8 +8,8 @@
  * PartitionMetadata, CleanShutdownFileHandler.
  */
 import { Buffer } from 'node:buffer';
-import { CorruptDataError, isUuid, UnknownFormatError, type Uuid, ZERO_UUID } from '@skarab/base';
-import { logDirectoryName, type TopicPartition } from './file-names.ts';
+import { CorruptDataError, isUuid, type TopicPartition, UnknownFormatError, type Uuid, ZERO_UUID } from '@skarab/base';
+import { logDirectoryName } from './file-names.ts';
 import type { EpochEntry } from './leader-epochs.ts';
 
 const VERSION = 0;

@@ -6,7 +6,7 @@
  * LocalLog.
  */
 import { Buffer } from 'node:buffer';
-import type { Random } from '@skarab/base';
+import type { Random, TopicPartition } from '@skarab/base';
 
 export const LOG_SUFFIX = '.log';
 export const INDEX_SUFFIX = '.index';
@@ -31,11 +31,6 @@ export const CLEANER_OFFSET_CHECKPOINT = 'cleaner-offset-checkpoint';
 export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown';
 export const META_PROPERTIES = 'meta.properties';
 export const LOCK_FILE = '.lock';
-
-export interface TopicPartition {
-  readonly topic: string;
-  readonly partition: number;
-}
 
 /** The state of a partition directory, from the suffix of its name. */
 export type DirectoryState = 'current' | 'future' | 'delete' | 'stray';

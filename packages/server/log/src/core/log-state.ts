@@ -9,10 +9,9 @@
  *  logStartOffset ≤ localStartOffset ≤ highWatermark: the records in between are in remote storage only
  * ```
  */
-import { assert, type CorruptDataError, StorageError, type Uuid } from '@skarab/base';
+import { assert, type CorruptDataError, StorageError, type TopicPartition, type Uuid } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
 import { baseName, parentOf, type StorageFile } from '@skarab/storage';
-import type { TopicPartition } from './file-names.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import type { LogEnvironment } from './log-environment.ts';
 import type { LogSegment } from './log-segment.ts';

@@ -5,13 +5,13 @@
  * and reports any storage failure. All methods are synchronous. Source:
  * org.apache.kafka.storage.internals.log.UnifiedLog.
  */
-import { AssertionError, StorageError, type Uuid } from '@skarab/base';
+import { AssertionError, StorageError, type TopicPartition, type Uuid } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
 import { ErrorCode } from '@skarab/protocol';
 import { baseName, parentOf } from '@skarab/storage';
 import { encodePartitionMetadata } from './checkpoint-text.ts';
 import { prepareTruncation } from './committed-truncation.ts';
-import { PARTITION_METADATA, type TopicPartition } from './file-names.ts';
+import { PARTITION_METADATA } from './file-names.ts';
 import type { EpochEndOffset, EpochEntry } from './leader-epochs.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';

@@ -4,9 +4,9 @@
  * After a clean shutdown, a thousand logs are loaded in a fraction of a second, in slices. Otherwise the logs are
  * recovered one after the other, with asynchronous reads. Source: kafka.log.LogManager (loadLogs).
  */
-import { finishInTurns, getOrInsert, mapSliced } from '@skarab/base';
+import { finishInTurns, getOrInsert, mapSliced, type TopicPartition } from '@skarab/base';
 import { FURTHER_NODES_DIRECTORY, type LogConfig } from '@skarab/config';
-import { type DirectoryState, parseLogDirectoryName, type TopicPartition } from '../core/file-names.ts';
+import { type DirectoryState, parseLogDirectoryName } from '../core/file-names.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 import { SegmentOverflow } from '../core/segment-split.ts';
 import { type CheckpointedOffsets, type LogDirectory, NOT_CHECKPOINTED } from './log-directory.ts';

@@ -2,8 +2,8 @@
  * Manages the log directories in `log.dirs`. It tracks their state and their IDs, and chooses the directory for each
  * new log.
  */
-import { StorageError, type Uuid } from '@skarab/base';
-import { logDirectoryName, type TopicPartition } from '../core/file-names.ts';
+import { StorageError, type TopicPartition, type Uuid } from '@skarab/base';
+import { logDirectoryName } from '../core/file-names.ts';
 import type { LogDirectory } from './log-directory.ts';
 
 export interface LogDirectoryDescription {

@@ -3,7 +3,15 @@
  *
  * Source: kafka.log.LogManager (the parts about directories).
  */
-import { CorruptDataError, type Logger, StateError, type Steps, StorageError, type Uuid } from '@skarab/base';
+import {
+  CorruptDataError,
+  type Logger,
+  StateError,
+  type Steps,
+  StorageError,
+  type TopicPartition,
+  type Uuid,
+} from '@skarab/base';
 import type { Storage } from '@skarab/storage';
 import { decodeCleanShutdown, encodeCleanShutdown, type PartitionOffset } from '../core/checkpoint-text.ts';
 import {
@@ -16,7 +24,6 @@ import {
   RECOVERY_POINT_CHECKPOINT,
   REPLICATION_OFFSET_CHECKPOINT,
   SUMMARIES_FILE,
-  type TopicPartition,
 } from '../core/file-names.ts';
 import { decodeSummaries, encodeSummaries, type LogSummary, summarize } from '../core/log-summary.ts';
 import { decodeMetaProperties } from '../core/meta-properties.ts';

@@ -9,11 +9,11 @@
  * Loading deletes no records because of a topic's configuration. Only retention and compaction do, and they wait for
  * `start`. Excludes KRaft's metadata log. Source: kafka.log.LogManager.
  */
-import { CorruptDataError, mapSliced, StorageError, type Uuid } from '@skarab/base';
+import { CorruptDataError, mapSliced, StorageError, type TopicPartition, type Uuid } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
 import { parentOf, type Storage } from '@skarab/storage';
 import { defaultCleanerSettings } from '../core/cleaner/cleaner-settings.ts';
-import { logDirectoryName, type TopicPartition } from '../core/file-names.ts';
+import { logDirectoryName } from '../core/file-names.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 import { LogCleaner } from './cleaner/log-cleaner.ts';
 import { loadDirectory } from './load-directory.ts';

@@ -13,8 +13,8 @@
  * `core/future-log.ts` keeps the copy consistent with its log. Source: kafka.log.LogManager
  * (replaceCurrentWithFutureLog, abandonFutureLog).
  */
-import { StateError, StorageError, type Uuid } from '@skarab/base';
-import { logDirectoryName, type TopicPartition } from '../core/file-names.ts';
+import { StateError, StorageError, type TopicPartition, type Uuid } from '@skarab/base';
+import { logDirectoryName } from '../core/file-names.ts';
 import {
   alignFuture,
   areOfSameTopic,

@@ -3,9 +3,9 @@
  *
  * Source: kafka.log.LogManager (getOrCreateLog, asyncDelete).
  */
-import { assert, StorageError } from '@skarab/base';
+import { assert, StorageError, type TopicPartition } from '@skarab/base';
 import { baseName } from '@skarab/storage';
-import { type TopicPartition, transientDirectoryName } from '../core/file-names.ts';
+import { transientDirectoryName } from '../core/file-names.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 import type { LogDirectories } from './log-directories.ts';
 import type { LogDirectory } from './log-directory.ts';

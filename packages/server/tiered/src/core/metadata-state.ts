@@ -10,11 +10,11 @@
  *
  * Source: RemoteLogMetadataCache. JVM Kafka has no snapshots, and reads the whole topic at each start.
  */
-import { FORMATS, getOrInsert, readUint32, type Uuid, writeInt32 } from '@skarab/base';
+import { FORMATS, getOrInsert, partitionKeyOf, readUint32, type Uuid, writeInt32 } from '@skarab/base';
 import { Reader, Writer } from '@skarab/protocol';
 import { crc32c } from '@skarab/records';
 import { decodeSegmentEvent, type SegmentEvent } from './metadata-records.ts';
-import { keyOf, SegmentState, type TopicIdPartition } from './remote-segment.ts';
+import { SegmentState, type TopicIdPartition } from './remote-segment.ts';
 import { SegmentTable } from './segment-table.ts';
 
 const SNAPSHOT_VERSION = FORMATS['remote-log-snapshot'].version;
@@ -43,7 +43,7 @@ export class MetadataState {
     state.lastEpoch = reader.int32();
     for (let left = reader.int32(); left > 0; left--) {
       const table = SegmentTable.readFrom(reader);
-      state.#tables.set(keyOf(table.at), table);
+      state.#tables.set(partitionKeyOf(table.at), table);
     }
     return state;
   }
@@ -73,7 +73,7 @@ export class MetadataState {
    * the partition gets its first segment.
    */
   tableOf(at: TopicIdPartition): SegmentTable {
-    return this.#tables.get(keyOf(at)) ?? new SegmentTable(at);
+    return this.#tables.get(partitionKeyOf(at)) ?? new SegmentTable(at);
   }
 
   /**
@@ -88,7 +88,7 @@ export class MetadataState {
 
   /** Like `apply`, for a record that has been decoded. */
   applyEvent(event: SegmentEvent): TopicIdPartition {
-    const key = keyOf(event);
+    const key = partitionKeyOf(event);
     const table = getOrInsert(this.#tables, key, () => new SegmentTable(event));
     if (!('startOffset' in event)) table.update(event.id, event.state, event.customMetadata);
     // All objects of a rebuilt segment already exist. So the segment is added as finished, and is never mistaken for an

@@ -35,7 +35,3 @@ export interface RemoteSegment extends TopicIdPartition, ClosedSegment {
 export function isValidTransition(from: SegmentState, to: SegmentState): boolean {
   return to === from || to === from + 1 || (from === SegmentState.COPY_STARTED && to === SegmentState.DELETE_STARTED);
 }
-
-export function keyOf({ topicId, partition }: Pick<TopicIdPartition, 'topicId' | 'partition'>): string {
-  return `${topicId}:${partition}`;
-}

@@ -8,8 +8,8 @@
  * If a topic is unknown but was not seen to be deleted, the controller may have lost it. So its segments are kept, and
  * a warning is logged.
  */
-import type { Uuid } from '@skarab/base';
-import { keyOf, SegmentState, type TopicIdPartition } from '../core/remote-segment.ts';
+import { partitionKeyOf, type Uuid } from '@skarab/base';
+import { SegmentState, type TopicIdPartition } from '../core/remote-segment.ts';
 import type { TieringCluster, TieringEnvironment } from '../ports.ts';
 import type { MetadataTopic } from './metadata-topic.ts';
 import { repeat } from './repeated-task.ts';
@@ -59,7 +59,7 @@ export class DeletedTopics {
    * have begun.
    */
   delete(at: TopicIdPartition): void {
-    const key = keyOf(at);
+    const key = partitionKeyOf(at);
     if (this.#running.has(key)) return;
     this.#running.add(key);
     const done = new AbortController();
@@ -100,8 +100,8 @@ export class DeletedTopics {
     for (const source of this.#metadata.ready) {
       for (const { at } of source.state.tables()) {
         if (cluster.hasTopic(at.topicId)) continue;
-        const count = (this.#sightings.get(keyOf(at)) ?? 0) + 1;
-        sightings.set(keyOf(at), count);
+        const count = (this.#sightings.get(partitionKeyOf(at)) ?? 0) + 1;
+        sightings.set(partitionKeyOf(at), count);
 
         // Brokers wait for different times before they delete, so that they rarely duplicate the work:
         // - The partition's last leader deletes immediately.

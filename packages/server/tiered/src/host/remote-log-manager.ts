@@ -3,10 +3,10 @@
  *
  * Source: org.apache.kafka.server.log.remote.storage.RemoteLogManager.
  */
-import { ConcurrencyLimit, mapSliced, StateError } from '@skarab/base';
+import { ConcurrencyLimit, mapSliced, partitionKeyOf, StateError } from '@skarab/base';
 import type { LogHistory, TimestampAndOffset } from '@skarab/log';
 import type { ErrorCode } from '@skarab/protocol';
-import { keyOf, type RemoteSegment, type TopicIdPartition } from '../core/remote-segment.ts';
+import type { RemoteSegment, TopicIdPartition } from '../core/remote-segment.ts';
 import type { TieredReplica, TieringEnvironment } from '../ports.ts';
 import { DeletedTopics } from './deleted-topics.ts';
 import { LocalRetention } from './local-retention.ts';
@@ -91,7 +91,7 @@ export class RemoteLogManager {
       const known = this.#find(replica);
       if (known !== undefined) gone.delete(known);
       const partition = known ?? new TieredPartition(replica, deps);
-      this.#partitions.set(keyOf(partition.at), partition);
+      this.#partitions.set(partitionKeyOf(partition.at), partition);
       partition.applyRole();
     }
 
@@ -175,7 +175,7 @@ export class RemoteLogManager {
   }
 
   #find(replica: TieredReplica): TieredPartition | undefined {
-    const partition = this.#partitions.get(keyOf({ topicId: replica.topicId, partition: replica.index }));
+    const partition = this.#partitions.get(partitionKeyOf({ topicId: replica.topicId, partition: replica.index }));
     return partition?.replica === replica ? partition : undefined;
   }
 
@@ -190,14 +190,14 @@ export class RemoteLogManager {
     const { cluster, counts } = this.#environment;
     const { at, replica } = partition;
     partition.stop();
-    if (this.#partitions.get(keyOf(at)) === partition) this.#partitions.delete(keyOf(at));
+    if (this.#partitions.get(partitionKeyOf(at)) === partition) this.#partitions.delete(partitionKeyOf(at));
     if (cluster.hasTopic(at.topicId)) return;
     counts.byTopic.delete(at.topic);
     if (replica.isLeader) this.#deletedTopics.delete(at);
   }
 
   #onSegmentsChanged(at: TopicIdPartition | undefined): void {
-    if (at !== undefined) this.#partitions.get(keyOf(at))?.refresh();
+    if (at !== undefined) this.#partitions.get(partitionKeyOf(at))?.refresh();
     else for (const partition of this.partitions) partition.applyRole();
   }
 }

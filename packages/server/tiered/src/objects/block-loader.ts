@@ -1,5 +1,5 @@
 /** Downloads blocks of a log file into pages: verifies, decrypts and decompresses them. */
-import { type Clock, ConcurrencyLimit } from '@skarab/base';
+import { type Clock, ConcurrencyLimit, messageOf } from '@skarab/base';
 import type { Bucket } from './bucket.ts';
 import type { PageCache } from './cache/page-cache.ts';
 import { decrypt, IV_SIZE, TAG_SIZE } from './format/encryption.ts';
@@ -70,7 +70,7 @@ export class BlockLoader {
       await decompressInto(frame, pages);
     } catch (error) {
       for (const page of [...frame, ...pages]) this.#cache.abandon(page);
-      throw this.#bucket.damaged(keys.log, `chunk ${block} cannot be decompressed: ${(error as Error).message}`);
+      throw this.#bucket.damaged(keys.log, `chunk ${block} cannot be decompressed: ${messageOf(error)}`);
     }
     for (const page of frame) this.#cache.recycle(page);
     return pages;

@@ -1,6 +1,6 @@
 /** Loads, verifies and caches the manifests and indexes of segments. */
 import { Buffer } from 'node:buffer';
-import { type Clock, ConcurrencyLimit, NewerFormatError } from '@skarab/base';
+import { type Clock, ConcurrencyLimit, messageOf, NewerFormatError } from '@skarab/base';
 import { ObjectStoreError } from '@skarab/object-store';
 import type { Bucket } from './bucket.ts';
 import { LoadingCache } from './cache/loading-cache.ts';
@@ -158,10 +158,7 @@ export class SegmentMetadataCache {
       return decode(bytes);
     } catch (error) {
       if (error instanceof ObjectStoreError || error instanceof NewerFormatError) throw error;
-      throw this.#bucket.damaged(
-        keys.manifest,
-        error instanceof SyntaxError ? 'it is not JSON' : (error as Error).message,
-      );
+      throw this.#bucket.damaged(keys.manifest, error instanceof SyntaxError ? 'it is not JSON' : messageOf(error));
     }
   }
 

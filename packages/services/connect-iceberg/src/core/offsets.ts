@@ -11,7 +11,7 @@
  * They are a table property, because another engine may expire all snapshots of the sink. A catalog cannot make a
  * commit depend on a property, so the offsets change only together with the snapshot of their branch.
  */
-import { FORMATS, parseVersioned } from '@skarab/base';
+import { FORMATS, parseVersioned, partitionName } from '@skarab/base';
 import type { RecordOrigin, SinkOffsetChange, TopicPartition } from '@skarab/connector';
 import { ancestorsOf, headOf, type Snapshot, type TableMetadata } from './metadata.ts';
 
@@ -44,8 +44,8 @@ const MAX_LOGS = 4;
 export const offsetsProperty = (connector: string, branch: string): string =>
   `skarab.connect.offsets.${encodeURIComponent(connector)}/${branch}`;
 
-export const partitionKey = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
-export const logKey = (one: TopicPartition & { readonly logId: string }): string => `${partitionKey(one)} ${one.logId}`;
+export const logKey = (one: TopicPartition & { readonly logId: string }): string =>
+  `${partitionName(one)} ${one.logId}`;
 
 /** @throws NewerFormatError */
 export function readOffsets({ properties, location }: TableMetadata, property: string): StoredOffsets {
@@ -67,8 +67,8 @@ export function encodeOffsets(
 ): string {
   const keys = new Set(moved.map(logKey));
   const all = [...stored.positions.filter((one) => !keys.has(logKey(one))), ...moved];
-  const logs = Map.groupBy(all, partitionKey);
-  const positions = all.filter((one) => logs.get(partitionKey(one))!.includes(one, -MAX_LOGS));
+  const logs = Map.groupBy(all, partitionName);
+  const positions = all.filter((one) => logs.get(partitionName(one))!.includes(one, -MAX_LOGS));
   const { version } = FORMATS['iceberg-offsets'];
   return JSON.stringify({
     version,
@@ -84,8 +84,8 @@ export function encodeOffsets(
  * the group's offset skips those records. No changes at all are the reset of a group without offsets.
  */
 export function alterPositions(stored: StoredOffsets, changes: readonly SinkOffsetChange[]): StoredOffsets | undefined {
-  const offsets = new Map(changes.map((change) => [partitionKey(change), change.offset]));
-  const offsetOf = (position: Position) => (changes.length === 0 ? null : offsets.get(partitionKey(position)));
+  const offsets = new Map(changes.map((change) => [partitionName(change), change.offset]));
+  const offsetOf = (position: Position) => (changes.length === 0 ? null : offsets.get(partitionName(position)));
   if (stored.positions.every((position) => offsetOf(position) === undefined)) return undefined;
   const kept = stored.positions.filter((position) => offsetOf(position) !== null);
   return {

@@ -1,4 +1,5 @@
 /** The table properties that the sink follows, and its own. The defaults are Iceberg's. */
+import { messageOf } from '@skarab/base';
 import { ConfigError, type Properties, readSettings, type SettingsOf, setting } from '@skarab/connector';
 import { currentSchema, headOf, specOf, type TableMetadata } from './metadata.ts';
 import { createPartitioner } from './partitioning.ts';
@@ -51,7 +52,7 @@ export function reasonUnsupported(
     createPartitioner(specOf(table), currentSchema(table));
     return undefined;
   } catch (error) {
-    return error instanceof ConfigError ? `its property is invalid: ${error.message}` : (error as Error).message;
+    return error instanceof ConfigError ? `its property is invalid: ${error.message}` : messageOf(error);
   }
 }
 

@@ -1,6 +1,6 @@
 /** The table properties that say why a table may differ from its source. The task's status shows them. */
+import { partitionName } from '@skarab/base';
 import type { PartitionOffset, PositionReset, Properties } from '@skarab/connector';
-import { partitionKey } from './offsets.ts';
 import type { Column } from './types.ts';
 
 export const WARNING = 'skarab.connect.warning.';
@@ -27,13 +27,13 @@ export const REPARTITIONED = warning(
   'It was refilled from a topic that has gained partitions, so an old change of a key may have replaced a newer one.',
 );
 
-export const describeReset = (reset: PositionReset): string => `${partitionKey(reset)} ${RESETS[reset.reason]}.`;
+export const describeReset = (reset: PositionReset): string => `${partitionName(reset)} ${RESETS[reset.reason]}.`;
 export const resetWarning = (reset: PositionReset): Properties => warning(reset.reason, describeReset(reset));
 
 export const gapWarning = (start: PartitionOffset): Properties =>
   warning(
     'gap',
-    `It lacks records of ${partitionKey(start)} before the offset ${start.offset}, as after a drop, a restore or retention.`,
+    `It lacks records of ${partitionName(start)} before the offset ${start.offset}, as after a drop, a restore or retention.`,
   );
 
 /** `lost` is a column that the source has lost at the same time. */

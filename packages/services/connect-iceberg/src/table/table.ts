@@ -4,7 +4,7 @@
  * A commit that has failed may have happened, or may still happen, so its files must stay. The only accepted proof that
  * it never will is another snapshot with its sequence number.
  */
-import { backoffMs, ConcurrencyLimit, sleep } from '@skarab/base';
+import { backoffMs, ConcurrencyLimit, messageOf, sleep } from '@skarab/base';
 import { PermanentError, RetriableError } from '@skarab/connector';
 import { type Catalog, isTransient, type LoadedTable } from '../catalog/catalog.ts';
 import { findSnapshot, type TableDefinition, type Update } from '../core/metadata.ts';
@@ -154,7 +154,7 @@ export class Table {
       for (const file of new Set([...written, ...attempts.flatMap(({ newFiles }) => newFiles)]))
         if (!needed.has(file)) await storage.delete(file);
     } catch (error) {
-      this.#context.logger.warn({ table: this.name, error: (error as Error).message }, 'cannot delete unused files');
+      this.#context.logger.warn({ table: this.name, error: messageOf(error) }, 'cannot delete unused files');
     }
   }
 

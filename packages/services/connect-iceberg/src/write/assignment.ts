@@ -4,15 +4,9 @@
  * A refill has no state of its own. The task seeks back and lowers the receipt, and the group stores both in one offset
  * commit. If the task dies before that, the next one finds the same loss. The other tables skip the records.
  */
+import { partitionName } from '@skarab/base';
 import type { LogPosition, PartitionOffset, Properties, TopicPartition } from '@skarab/connector';
-import {
-  beganEmpty,
-  logKey,
-  type Position,
-  partitionKey,
-  positionsByLog,
-  type StoredOffsets,
-} from '../core/offsets.ts';
+import { beganEmpty, logKey, type Position, positionsByLog, type StoredOffsets } from '../core/offsets.ts';
 import { type Receipt, Receipts } from '../core/receipts.ts';
 import { gapWarning, REPARTITIONED, RESTORED } from '../core/warnings.ts';
 import { upserts } from '../sink-config.ts';
@@ -58,7 +52,7 @@ export class Assignment {
 
   /** Returns undefined for a partition that is not assigned. */
   receiptsOf(partition: TopicPartition): Receipts | undefined {
-    return this.#partitions.get(partitionKey(partition))?.receipts;
+    return this.#partitions.get(partitionName(partition))?.receipts;
   }
 
   /** Returns the offsets from which partitions must be read again. */
@@ -72,18 +66,18 @@ export class Assignment {
       // The view may only be out of date. After an error, the table is checked again when it next loads.
       await table.refresh().catch(() => {});
       for (const loss of this.#findLosses(table, added)) {
-        const [key, start] = [partitionKey(loss.assigned), await this.#beginRefill(table, loss)];
+        const [key, start] = [partitionName(loss.assigned), await this.#beginRefill(table, loss)];
         if (start !== undefined && start.offset < (seeks.get(key)?.offset ?? loss.assigned.committedOffset!))
           seeks.set(key, start);
       }
     }
 
-    for (const one of added) this.#partitions.set(partitionKey(one), one);
+    for (const one of added) this.#partitions.set(partitionName(one), one);
     return [...seeks.values()];
   }
 
   remove(partitions: readonly TopicPartition[]): void {
-    for (const partition of partitions) this.#partitions.delete(partitionKey(partition));
+    for (const partition of partitions) this.#partitions.delete(partitionName(partition));
   }
 
   /** Raises the receipts to a table's positions, which an earlier task may have committed only to the table. */
@@ -106,26 +100,26 @@ export class Assignment {
   }
 
   onRead(origin: PartitionOffset): void {
-    const assigned = this.#partitions.get(partitionKey(origin));
+    const assigned = this.#partitions.get(partitionName(origin));
     if (assigned !== undefined) assigned.readOffset ??= origin.offset;
   }
 
   /** Whether the group's offset has expired, and the task has then started beyond a table's position. */
   hasSkipped(position: Position): boolean {
-    const { committedOffset, readOffset = 0 } = this.#partitions.get(partitionKey(position)) ?? {};
+    const { committedOffset, readOffset = 0 } = this.#partitions.get(partitionName(position)) ?? {};
     return committedOffset === undefined && readOffset > position.nextOffset;
   }
 
   async #describe(partitions: readonly TopicPartition[]): Promise<Assigned[]> {
     const { context } = this.#dependencies;
-    const offsets = new Map((await context.committedOffsets(partitions)).map((one) => [partitionKey(one), one]));
+    const offsets = new Map((await context.committedOffsets(partitions)).map((one) => [partitionName(one), one]));
     const counts = new Map<string, number | undefined>();
     // An assigned topic may just have been deleted.
     for (const { topic } of upserts(context) ? partitions : [])
       if (!counts.has(topic)) counts.set(topic, await context.partitionCount(topic).catch(() => undefined));
 
     return partitions.map(({ topic, partition }) => {
-      const [committed, count] = [offsets.get(partitionKey({ topic, partition })), counts.get(topic)];
+      const [committed, count] = [offsets.get(partitionName({ topic, partition })), counts.get(topic)];
       const receipts = new Receipts(committed);
       receipts.partitionCount ??= count;
       const isRepartitioned = count !== undefined && count > receipts.partitionCount!;

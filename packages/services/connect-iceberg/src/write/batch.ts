@@ -1,6 +1,7 @@
 /**
  * The records that a task will commit to a table as one snapshot. core/offsets.ts explains why that is exactly-once.
  */
+import { partitionName } from '@skarab/base';
 import { SUPERSEDED } from '@skarab/connect-plugins/debezium';
 import type { Properties, RecordOrigin } from '@skarab/connector';
 import type { Change } from '../core/changes.ts';
@@ -12,7 +13,6 @@ import {
   isRolledBack,
   logKey,
   type Position,
-  partitionKey,
   positionsByLog,
 } from '../core/offsets.ts';
 import type { TableLayout } from '../core/table-layout.ts';
@@ -97,7 +97,7 @@ export class Batch {
 
     const moved = [...this.moved.values()];
     const ranges = moved.map(
-      ({ position, startOffset }) => `${partitionKey(position)}:${startOffset}-${position.nextOffset - 1}`,
+      ({ position, startOffset }) => `${partitionName(position)}:${startOffset}-${position.nextOffset - 1}`,
     );
     return table.commit(uuid, this.files.written, async (view) => {
       this.#checkOffsets(view);
@@ -129,7 +129,7 @@ export class Batch {
     for (const [key, { position }] of this.moved)
       if (JSON.stringify(current.get(key)) !== JSON.stringify(this.base.get(key)))
         throw new ObsoleteError(
-          `Another task has committed records of ${partitionKey(position)} to ${this.#table.name}`,
+          `Another task has committed records of ${partitionName(position)} to ${this.#table.name}`,
         );
   }
 

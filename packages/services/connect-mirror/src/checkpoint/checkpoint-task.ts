@@ -2,7 +2,7 @@
  * The task of MirrorCheckpointConnector. It translates group offsets, emits them as checkpoints, and commits them in
  * the target cluster.
  */
-import { ConcurrencyLimit, sleep, TimeSlice } from '@skarab/base';
+import { ConcurrencyLimit, partitionName, sleep, TimeSlice } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import {
   type SourceRecord,
@@ -21,7 +21,7 @@ import {
   repeat,
   warn,
 } from '../clients.ts';
-import { CheckpointStore, nameOf, type RemoteLogs } from '../core/checkpoint-plan.ts';
+import { CheckpointStore, type RemoteLogs } from '../core/checkpoint-plan.ts';
 import type { Side } from '../core/client-properties.ts';
 import { type Checkpoint, decodeCheckpoint, encodeCheckpoint } from '../core/formats.ts';
 import type { ReplicationPolicy } from '../core/replication-policy.ts';
@@ -154,7 +154,7 @@ export class CheckpointTask implements SourceTask {
     for (const { groupId: group, isShareGroup, offsets } of groups) {
       for (const { topic, partition, offset: upstreamOffset, metadata } of offsets) {
         const remote = { topic: this.#policy.remote(topic), partition };
-        const [sourceId, targetId] = [sourceIds.get(topic), logs.get(nameOf(remote))?.topicId];
+        const [sourceId, targetId] = [sourceIds.get(topic), logs.get(partitionName(remote))?.topicId];
         if (sourceId === undefined || targetId === undefined || !this.#isTopic(topic)) continue;
 
         const map = this.#mapReader.map.of({ topic, partition });
@@ -183,7 +183,7 @@ export class CheckpointTask implements SourceTask {
   async #startIfRewound(group: string, remote: TopicPartition, upstreamOffset: number): Promise<number | undefined> {
     if (upstreamOffset >= (this.#checkpoints.get(group, remote)?.upstreamOffset ?? 0)) return undefined;
     const options = { signal: this.#context.signal, timeoutMs: LOOKUP_TIMEOUT_MS };
-    return (await fetchOffsets(this.#admins.target, 'earliest', [remote], options)).get(nameOf(remote));
+    return (await fetchOffsets(this.#admins.target, 'earliest', [remote], options)).get(partitionName(remote));
   }
 
   async #commit(): Promise<void> {
@@ -227,9 +227,12 @@ export class CheckpointTask implements SourceTask {
     );
     const existing = partitions.filter(({ topic }) => ids.has(topic));
     const ends = await fetchOffsets(target, 'latest', existing, { signal, timeoutMs: LOOKUP_TIMEOUT_MS });
-    const known = existing.filter((one) => ends.has(nameOf(one)));
+    const known = existing.filter((one) => ends.has(partitionName(one)));
     return new Map(
-      known.map((one) => [nameOf(one), { topicId: ids.get(one.topic)!, endOffset: ends.get(nameOf(one))! }]),
+      known.map((one) => [
+        partitionName(one),
+        { topicId: ids.get(one.topic)!, endOffset: ends.get(partitionName(one))! },
+      ]),
     );
   }
 

@@ -1,18 +1,16 @@
 /**
  * Decides which checkpoints are written, and which offsets are committed in the target. Source: MirrorCheckpointTask.
  */
-import { getOrInsert, type Uuid } from '@skarab/base';
+import { getOrInsert, partitionName, type Uuid } from '@skarab/base';
 import type { PartitionOffset, TopicPartition } from '@skarab/connector';
 import type { Checkpoint } from './formats.ts';
-
-export const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
 /** The remote partitions in the target cluster, keyed by `topic-partition`. */
 export type RemoteLogs = ReadonlyMap<string, { readonly topicId: Uuid; readonly endOffset: number }>;
 
 /** Whether a checkpoint refers to the present remote topic, and to an offset that it has. */
 export function isValid(checkpoint: Checkpoint, logs: RemoteLogs): boolean {
-  const log = logs.get(nameOf(checkpoint));
+  const log = logs.get(partitionName(checkpoint));
   return (
     log !== undefined && log.topicId === checkpoint.origin?.targetId && checkpoint.downstreamOffset <= log.endOffset
   );
@@ -33,7 +31,7 @@ export class CheckpointStore {
 
   /** Records a checkpoint that is already in the checkpoints topic. */
   restore(checkpoint: Checkpoint): void {
-    getOrInsert(this.#groups, checkpoint.group, () => new Map()).set(nameOf(checkpoint), checkpoint);
+    getOrInsert(this.#groups, checkpoint.group, () => new Map()).set(partitionName(checkpoint), checkpoint);
   }
 
   get groups(): string[] {
@@ -45,7 +43,7 @@ export class CheckpointStore {
   }
 
   get(group: string, partition: TopicPartition): Checkpoint | undefined {
-    return this.#groups.get(group)?.get(nameOf(partition));
+    return this.#groups.get(group)?.get(partitionName(partition));
   }
 
   /**
@@ -81,7 +79,9 @@ export class CheckpointStore {
       .flatMap((group) => this.of(group))
       .filter(
         (one) =>
-          one.origin !== undefined && logs.has(nameOf(one)) && logs.get(nameOf(one))!.topicId !== one.origin.targetId,
+          one.origin !== undefined &&
+          logs.has(partitionName(one)) &&
+          logs.get(partitionName(one))!.topicId !== one.origin.targetId,
       )
       .map((one) => ({ ...one, upstreamOffset: 0, downstreamOffset: 0, origin: undefined }));
     for (const checkpoint of stale) this.restore(checkpoint);
@@ -90,7 +90,7 @@ export class CheckpointStore {
 
   /** Returns the checkpoints of a group that should replace its `committed` offsets in the target cluster. */
   toCommit(group: string, committed: readonly PartitionOffset[], logs: RemoteLogs): Checkpoint[] {
-    const offsets = new Map(committed.map((one) => [nameOf(one), one.offset]));
-    return this.of(group).filter((one) => isValid(one, logs) && replaces(one, offsets.get(nameOf(one))));
+    const offsets = new Map(committed.map((one) => [partitionName(one), one.offset]));
+    return this.of(group).filter((one) => isValid(one, logs) && replaces(one, offsets.get(partitionName(one))));
   }
 }

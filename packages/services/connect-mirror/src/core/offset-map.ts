@@ -6,9 +6,8 @@
  * is now at 300, and the old translation would skip 500 records. So a translation uses only the runs that were written
  * for the topic IDs that both topics have now.
  */
-import { getOrInsert } from '@skarab/base';
+import { getOrInsert, partitionName } from '@skarab/base';
 import type { TopicPartition } from '@skarab/connector';
-import { nameOf } from './checkpoint-plan.ts';
 import type { OffsetSync, PartitionRuns, TopicIds, Truncation } from './formats.ts';
 import { FROM_START, OffsetRuns } from './offset-runs.ts';
 
@@ -112,6 +111,6 @@ export class OffsetMap {
 
   /** Returns the map of a source partition, which is empty if nothing is known of it. */
   of(partition: TopicPartition): PartitionMap {
-    return getOrInsert(this.#partitions, nameOf(partition), () => new PartitionMap(partition, this.#maxRuns));
+    return getOrInsert(this.#partitions, partitionName(partition), () => new PartitionMap(partition, this.#maxRuns));
   }
 }

@@ -1,4 +1,5 @@
 /** The settings of the three connectors. Source: MirrorConnectorConfig and its subclasses. */
+import { messageOf } from '@skarab/base';
 import { JavaPattern, type SettingsOf, setting } from '@skarab/connector';
 
 export const PACKAGE = 'org.apache.kafka.connect.mirror';
@@ -8,7 +9,7 @@ function checkPatterns(list: readonly string[]): string | undefined {
     new JavaPattern(list.join('|'));
     return undefined;
   } catch (error) {
-    return `Invalid regex: ${(error as Error).message}`;
+    return `Invalid regex: ${messageOf(error)}`;
   }
 }
 

@@ -1,9 +1,9 @@
 /** Decides which partitions of a task are fetched, and from where: at the start, after a blockage, and after a gap. */
+import { messageOf, partitionName } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import type { BatchReader, Discontinuity } from '@skarab/client/batches';
 import type { SourceItem, SourcePosition, SourceTaskContext } from '@skarab/connector';
 import { fetchTopicIds } from '../clients.ts';
-import { nameOf } from '../core/checkpoint-plan.ts';
 import type { Gap } from '../core/gap.ts';
 import { FROM_START } from '../core/offset-runs.ts';
 import type { sourceSettings } from '../core/settings.ts';
@@ -82,7 +82,7 @@ export class FetchPositions {
         count++;
       }
     } catch (error) {
-      const reason = `The task cannot find where to start: ${(error as Error).message}`;
+      const reason = `The task cannot find where to start: ${messageOf(error)}`;
       for (const partition of waiting) if (!partition.hasStarted) partition.blockage = { cause: 'start', reason };
     }
     if (count > 0) logger.info({ count }, 'copying partitions');
@@ -133,20 +133,20 @@ export class FetchPositions {
     const blocked = partitions.filter((partition) => partition.hasStarted && this.#block(partition));
     for (const partition of blocked) reader.stop(partition);
 
-    const stuck = blocked.find((one) => one.copiedOffset < one.passedOffset && before.has(nameOf(one.remote)));
+    const stuck = blocked.find((one) => one.copiedOffset < one.passedOffset && before.has(partitionName(one.remote)));
     const hasOthers = blocked.length < partitions.filter(({ hasStarted }) => hasStarted).length;
     if (stuck !== undefined && hasOthers && isWorkerBlocked() && !context.isExactlyOnce)
-      context.restart(`${nameOf(stuck.remote)} accepts no records, and has stopped the other partitions.`);
+      context.restart(`${partitionName(stuck.remote)} accepts no records, and has stopped the other partitions.`);
   }
 
   /** Sets the blockage of a partition whose copy accepts no records, and returns whether it is such a partition. */
   #block(partition: MirroredPartition): boolean {
-    const remote = nameOf(partition.remote);
+    const remote = partitionName(partition.remote);
     const problem = this.#unwritable.get(remote);
     if (problem !== undefined)
       partition.blockage = {
         cause: 'unwritable',
-        reason: `${nameOf(partition)} is not replicated, because ${remote} ${problem} in the target.`,
+        reason: `${partitionName(partition)} is not replicated, because ${remote} ${problem} in the target.`,
       };
     return problem !== undefined;
   }
@@ -159,7 +159,7 @@ export class FetchPositions {
   }
 
   blockUnreadable(partition: MirroredPartition, { message }: Error): void {
-    partition.blockage = { cause: 'unreadable', reason: `${nameOf(partition)} cannot be read: ${message}` };
+    partition.blockage = { cause: 'unreadable', reason: `${partitionName(partition)} cannot be read: ${message}` };
     this.#dependencies.reader.stop(partition);
   }
 

@@ -1,8 +1,8 @@
 /** Tracks how far a task's partitions are behind, and reports the reason when one makes no progress. */
+import { partitionName } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import type { SourceTaskContext } from '@skarab/connector';
 import { fetchOffsets } from '../clients.ts';
-import { nameOf } from '../core/checkpoint-plan.ts';
 import { readsCommitted } from '../core/client-properties.ts';
 import type { sourceSettings } from '../core/settings.ts';
 import type { MapWriter } from './map-writer.ts';
@@ -93,7 +93,7 @@ export class LagWatch {
     const readableEnds = readsCommitted(properties) && ends.size > 0 ? await lookUp('read_committed') : ends;
 
     for (const partition of started) {
-      const name = nameOf(partition);
+      const name = partitionName(partition);
       const [end, readableEnd] = [ends.get(name), readableEnds.get(name)];
       partition.endOffset = end;
       if (partition.lag === 0) partition.copiedUntilMs = askedMs;

@@ -5,7 +5,7 @@
  * When its flow is stopped, or a remote topic is deleted, the task has itself restarted,
  * so that all decisions about positions are made at the start, while nothing is in flight.
  */
-import { CorruptDataError, KafkaError, NewerFormatError, sleep, TimeSlice } from '@skarab/base';
+import { CorruptDataError, KafkaError, NewerFormatError, partitionName, sleep, TimeSlice } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import { BatchReader, type FetchedBatches } from '@skarab/client/batches';
 import {
@@ -19,7 +19,6 @@ import {
   type SourceTransaction,
 } from '@skarab/connector';
 import { createAdmin, createKafka, repeat } from '../clients.ts';
-import { nameOf } from '../core/checkpoint-plan.ts';
 import { fetchBytes, mergeSizes } from '../core/copy-plan.ts';
 import type { Gap } from '../core/gap.ts';
 import { createReplicationPolicy, createTopicClassifier } from '../core/selection.ts';
@@ -93,11 +92,11 @@ export class MirrorTask implements SourceTask {
   constructor(context: Context) {
     this.#context = context;
     this.#partitions = assignedPartitions(context);
-    this.#byName = new Map(this.#partitions.map((partition) => [nameOf(partition), partition]));
+    this.#byName = new Map(this.#partitions.map((partition) => [partitionName(partition), partition]));
     this.#slice = new TimeSlice(context.clock);
     const kafka = createKafka(context, 'source', 'consumer', 'replication-consumer');
     this.#reader = new BatchReader(kafka, {}, (source, error) =>
-      this.#positions.blockUnreadable(this.#byName.get(nameOf(source))!, error),
+      this.#positions.blockUnreadable(this.#byName.get(partitionName(source))!, error),
     );
     this.#admin = createAdmin(context, 'source', 'replication-task');
     this.#roundTrip = new RoundTrip(context, this.#admin);
@@ -251,7 +250,7 @@ export class MirrorTask implements SourceTask {
 
     this.#sizeFetches();
     for (const result of this.#reader.take()) {
-      const partition = this.#byName.get(nameOf(result))!;
+      const partition = this.#byName.get(partitionName(result))!;
       if (result.kind !== 'batches') items.push(await this.#positions.recover(partition, result));
       // Skip what was prefetched before the partition was blocked or moved.
       if (result.kind !== 'batches' || result.offset !== partition.passedOffset) continue;

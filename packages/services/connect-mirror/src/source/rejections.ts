@@ -5,9 +5,8 @@
  * source offset of its own. After the restart, the partition stops before that record while the others continue. The
  * record is tried again when the configuration of the remote topic or the connector changes, or else after an hour.
  */
-import { checkVersion } from '@skarab/base';
+import { checkVersion, partitionName } from '@skarab/base';
 import type { SourceKey, SourcePosition, SourceTaskContext } from '@skarab/connector';
-import { nameOf } from '../core/checkpoint-plan.ts';
 import type { sourceSettings } from '../core/settings.ts';
 import type { Blockage, MirroredPartition, WriteContext } from './mirrored-partition.ts';
 import type { TargetProbe } from './target-probe.ts';
@@ -39,7 +38,7 @@ export class Rejections {
 
   async restore(partitions: readonly MirroredPartition[]): Promise<void> {
     for (const [index, stored] of (await this.#context.storedOffsets(partitions.map(keyOf))).entries()) {
-      checkVersion('mirror-offset', stored?.['version'], `the rejection of ${nameOf(partitions[index]!)}`);
+      checkVersion('mirror-offset', stored?.['version'], `the rejection of ${partitionName(partitions[index]!)}`);
       if (typeof stored?.['offset'] === 'number') this.#known.set(partitions[index]!, stored as Rejection);
     }
   }
@@ -71,7 +70,7 @@ export class Rejections {
     const advice = `Change the configuration of ${partition.remoteTopic}, or skip such records with errors.tolerance=all.`;
     return {
       cause: 'rejected',
-      reason: `The target rejects the batch at offset ${offset} of ${nameOf(partition)}: ${error}. ${advice}`,
+      reason: `The target rejects the batch at offset ${offset} of ${partitionName(partition)}: ${error}. ${advice}`,
     };
   }
 }

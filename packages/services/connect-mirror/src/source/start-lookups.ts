@@ -1,9 +1,8 @@
 /** Looks up what `planStart` needs. A partition whose lookup fails does not delay the others for long. */
-import type { Uuid } from '@skarab/base';
+import { partitionName, type Uuid } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import type { SourceTaskContext } from '@skarab/connector';
 import { fetchOffsets, fetchTopicIds } from '../clients.ts';
-import { nameOf } from '../core/checkpoint-plan.ts';
 import { clientProperties, readsCommitted } from '../core/client-properties.ts';
 import { OffsetMap } from '../core/offset-map.ts';
 import { downstreamEnd } from '../core/offset-runs.ts';
@@ -27,7 +26,7 @@ const TIMEOUT_MS = 5000;
 
 const waitsFor = (partition: MirroredPartition, what: string): Blockage => ({
   cause: 'start',
-  reason: `${nameOf(partition)} is not replicated, because ${what}.`,
+  reason: `${partitionName(partition)} is not replicated, because ${what}.`,
 });
 
 /**
@@ -46,7 +45,7 @@ export async function* findStarts(
     const plan = planStart(facts);
     if (plan.kind === 'resume' || plan.kind === 'begin') yield { partition, facts, plan };
     else if (plan.kind === 'cycle') {
-      const reason = `${nameOf(partition)} is not replicated, because it has records from the target up to offset ${facts.returnedOffset}. Use skarab replicate failover and failback to change the direction.`;
+      const reason = `${partitionName(partition)} is not replicated, because it has records from the target up to offset ${facts.returnedOffset}. Use skarab replicate failover and failback to change the direction.`;
       partition.blockage = { cause: 'cycle', reason };
     } else if (!undecided.has(partition)) undecided.set(partition, facts);
     else partition.blockage = waitsFor(partition, 'it has no leader');
@@ -84,13 +83,13 @@ async function lookUpFacts(context: Context, { source, target }: Admins, partiti
   const found = new Map<MirroredPartition, StartFacts>();
   for (const [index, partition] of partitions.entries()) {
     const [sourceId, topicId] = [sourceIds.get(partition.topic), targetIds.get(partition.remoteTopic)];
-    const endOffset = targetEnds.get(nameOf(partition.remote));
+    const endOffset = targetEnds.get(partitionName(partition.remote));
     const copy = topicId === undefined || endOffset === undefined ? undefined : { topicId, endOffset };
     if (sourceId === undefined) partition.blockage = waitsFor(partition, 'its topic does not exist');
     else if (copy === undefined && needsCopy)
       partition.blockage = waitsFor(
         partition,
-        `${nameOf(partition.remote)} does not exist in the target, or has no leader`,
+        `${partitionName(partition.remote)} does not exist in the target, or has no leader`,
       );
     else
       found.set(partition, {
@@ -134,11 +133,11 @@ async function lookUpOffsets(context: Context, source: Admin, partitions: readon
   const initials = startsAtLatest(context) ? await fetchOffsets(source, 'latest', partitions, options) : starts;
   const group = consumerProperties(context)['group.id'];
   const committed = group === undefined ? [] : (await source.listGroupOffsets(group, { signal })).offsets;
-  const ofGroup = new Map(committed.map((one) => [nameOf(one), one.offset]));
+  const ofGroup = new Map(committed.map((one) => [partitionName(one), one.offset]));
 
   return new Map(
     partitions.flatMap((partition) => {
-      const name = nameOf(partition);
+      const name = partitionName(partition);
       const [earliest, initial] = [starts.get(name), ofGroup.get(name) ?? initials.get(name)];
       return earliest === undefined || initial === undefined ? [] : [[partition, { earliest, initial }] as const];
     }),

@@ -2,10 +2,10 @@
  * Looks up the target cluster's round-trip time, and the configurations of the remote topics. The task falls back to
  * defaults if these lookups fail.
  */
+import { partitionName } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import { crc32c } from '@skarab/records';
 import { collectResults, createAdmin, type MirrorContext, warn } from '../clients.ts';
-import { nameOf } from '../core/checkpoint-plan.ts';
 import { encodeJson } from '../core/formats.ts';
 import { RoundTrip } from './round-trip.ts';
 
@@ -43,7 +43,7 @@ export class TargetProbe {
     const found = new Map<string, string>();
     for (const { name: topic, partitions } of await collectResults(call, () => {}).catch(() => []))
       for (const { partition, leader, replicas, inSyncReplicas } of partitions) {
-        const name = nameOf({ topic, partition });
+        const name = partitionName({ topic, partition });
         if (leader === null) found.set(name, 'has no leader');
         else if (inSyncReplicas.length < Math.min(replicas.length, this.#topics.get(topic)?.minIsr ?? 1))
           found.set(name, 'has too few in-sync replicas');

@@ -1,5 +1,6 @@
 /** The transforms that decide where a record goes: RegexRouter, TimestampRouter and Filter. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the placeholders are those of the settings.
+import { messageOf } from '@skarab/base';
 import { dateFormat } from '@skarab/base/dates';
 import { ConfigError, DataError, defineTransform, setting } from '@skarab/connector';
 import { LruCache } from '../core/data/lru-cache.ts';
@@ -18,7 +19,7 @@ export const regexRouter = defineTransform({
     try {
       regex.checkReplacement(replacement);
     } catch (error) {
-      throw new ConfigError('replacement', replacement, (error as Error).message);
+      throw new ConfigError('replacement', replacement, messageOf(error));
     }
     const names = new LruCache<string, string>(TOPIC_CACHE_SIZE);
     return (record) => {

@@ -1,4 +1,5 @@
 /** TimestampConverter converts between strings, Unix times, and Connect's date and time types. It works in UTC. */
+import { messageOf } from '@skarab/base';
 import { dateFormat, dateParser } from '@skarab/base/dates';
 import {
   ConfigError,
@@ -45,7 +46,7 @@ export function datePatternProblem(pattern: string): string | undefined {
   try {
     return void dateFormat(pattern, { timeZone: 'UTC' });
   } catch (error) {
-    return (error as Error).message;
+    return messageOf(error);
   }
 }
 

@@ -1,5 +1,5 @@
 /** A PostgreSQL connection that returns all values as strings in fixed formats, and puts a timeout on every call. */
-import { type Clock, withDeadline } from '@skarab/base';
+import { type Clock, messageOf, withDeadline } from '@skarab/base';
 import type { RetriableError } from '@skarab/connector';
 import type { Client, ClientConfig } from 'pg';
 import { DatabaseError, translateError } from './database-error.ts';
@@ -169,7 +169,7 @@ export class Connection implements AsyncDisposable {
       try {
         for (const parse of parsers) parse(chunk);
       } catch (error) {
-        stream.destroy(new DatabaseError(`A value is too large to be read: ${(error as Error).message}`, undefined));
+        stream.destroy(new DatabaseError(`A value is too large to be read: ${messageOf(error)}`, undefined));
       }
     });
   }

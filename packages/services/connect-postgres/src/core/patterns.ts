@@ -1,4 +1,5 @@
 /** Parses Debezium's comma-separated lists of regular expressions. */
+import { messageOf } from '@skarab/base';
 import { JavaPattern } from '@skarab/connector';
 
 /** Matches one pattern of a list. A comma is a separator unless it is escaped or inside braces or brackets. */
@@ -30,7 +31,7 @@ export function checkPatterns(list: string): string | undefined {
     compilePatterns(list);
     return undefined;
   } catch (error) {
-    return `A comma-separated list of valid regular expressions is expected. ${(error as Error).message}`;
+    return `A comma-separated list of valid regular expressions is expected. ${messageOf(error)}`;
   }
 }
 

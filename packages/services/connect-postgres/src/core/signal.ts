@@ -1,4 +1,5 @@
 /** Parses Debezium signals, which arrive as rows of the signal table or as records of the signal topic. */
+import { messageOf } from '@skarab/base';
 import { JavaPattern } from '@skarab/connector';
 import { idOf, type TableName } from './capture-filters.ts';
 import type { Tuple } from './pgoutput.ts';
@@ -105,7 +106,7 @@ export function parseSignal([, type, json]: Tuple, captured: readonly TableName[
         };
     }
   } catch (error) {
-    return { kind: 'invalid', reason: (error as Error).message };
+    return { kind: 'invalid', reason: messageOf(error) };
   }
 }
 

@@ -1,4 +1,5 @@
 /** One connection of a sink task, with its tables and its transactions. */
+import { messageOf } from '@skarab/base';
 import { PermanentError, type PluginSettings, type SinkTaskContext } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { DatabaseError } from '../connection/database-error.ts';
@@ -42,7 +43,7 @@ export class SinkSession {
       await offsets?.prepare();
     } catch (error) {
       const isForbidden = error instanceof DatabaseError && MAY_NOT_CREATE.test(error.code ?? '');
-      const problem = `The sink cannot be exactly-once: ${(error as Error).message}. Grant its user SELECT, INSERT and UPDATE on this table: ${CREATE_OFFSETS_TABLE}`;
+      const problem = `The sink cannot be exactly-once: ${messageOf(error)}. Grant its user SELECT, INSERT and UPDATE on this table: ${CREATE_OFFSETS_TABLE}`;
       if (!isForbidden || mode === 'required') {
         connection.destroy();
         throw isForbidden ? new PermanentError(problem) : error;

@@ -2,7 +2,7 @@
  * The PostgreSQL sink task. Each batch is one transaction, so all records are durable when `put` resolves.
  * offset-table.ts explains why each is applied exactly once.
  */
-import { TimeSlice } from '@skarab/base';
+import { partitionName, TimeSlice } from '@skarab/base';
 import { placeholderTest, SUPERSEDED } from '@skarab/connect-plugins/debezium';
 import {
   DataError,
@@ -19,7 +19,7 @@ import {
 import { DatabaseError, TableBusyError } from '../connection/database-error.ts';
 import { failedAssertion } from './core/assertion.ts';
 import { type Change, ChangeReader } from './core/changes.ts';
-import { keyOf, Positions, type StoredPosition } from './core/positions.ts';
+import { Positions, type StoredPosition } from './core/positions.ts';
 import type { SinkOptions } from './core/sink-options.ts';
 import { buildStatements, formatRow, isPartial, type Row } from './core/statements.ts';
 import { FENCED } from './offset-table.ts';
@@ -96,14 +96,14 @@ export class PostgresSinkTask implements SinkTask {
   }
 
   onAssigned(partitions: readonly TopicPartition[]): Promise<LogPosition[]> {
-    const rewinds = partitions.flatMap((one) => this.#rewinds.get(keyOf(one)) ?? []);
-    for (const partition of partitions) this.#rewinds.delete(keyOf(partition));
+    const rewinds = partitions.flatMap((one) => this.#rewinds.get(partitionName(one)) ?? []);
+    for (const partition of partitions) this.#rewinds.delete(partitionName(partition));
     return this.#withSession(async ({ offsets }) => {
       await offsets?.claim(partitions);
       const stored = (await offsets?.read(partitions)) ?? [];
       this.#positions.assign(partitions, stored);
       const translated = await this.#translated((await offsets?.superseded(partitions)) ?? []);
-      const current = stored.filter((one) => !translated.has(keyOf(one)));
+      const current = stored.filter((one) => !translated.has(partitionName(one)));
       await this.#warnIfGroupIsAhead(current);
       return [...rewinds.filter((one) => this.#positions.get(one) === undefined), ...current];
     });
@@ -131,7 +131,7 @@ export class PostgresSinkTask implements SinkTask {
    */
   async #translated(superseded: readonly TopicPartition[]): Promise<Set<string>> {
     const committed = superseded.length === 0 ? [] : await this.#context.committedOffsets(superseded);
-    return new Set(committed.filter(({ leaderEpoch }) => leaderEpoch === undefined).map(keyOf));
+    return new Set(committed.filter(({ leaderEpoch }) => leaderEpoch === undefined).map(partitionName));
   }
 
   onRevoked(partitions: readonly TopicPartition[]): void {
@@ -206,14 +206,15 @@ export class PostgresSinkTask implements SinkTask {
     const { partitions } = this.#positions;
     if (offsets === undefined || partitions.length === 0) return;
     for (const position of this.#positions.reconcile(await offsets.read(partitions)))
-      this.#rewinds.set(keyOf(position), position);
+      this.#rewinds.set(partitionName(position), position);
   }
 
   /**
    * A retriable error from `flush` makes the worker assign the partitions again, and so seek to the stored positions.
    */
   #checkRewinds(): void {
-    if (this.#rewinds.size === 0 || !this.#positions.partitions.some((one) => this.#rewinds.has(keyOf(one)))) return;
+    if (this.#rewinds.size === 0 || !this.#positions.partitions.some((one) => this.#rewinds.has(partitionName(one))))
+      return;
     this.#context.requestCommit();
     throw new RetriableError(
       'The database lacks records that the task has written, as after a failover; reading them again',
@@ -307,7 +308,7 @@ export class PostgresSinkTask implements SinkTask {
     for (const [index, row] of rows.entries()) {
       const { record, lsn } = row.change;
       const { topic, partition, offset, topicId, leaderEpoch, timestamp } = record.origin;
-      sourceLsn ??= (moves.get(keyOf(record.origin)) ?? this.#positions.get(record.origin))?.sourceLsn ?? -1n;
+      sourceLsn ??= (moves.get(partitionName(record.origin)) ?? this.#positions.get(record.origin))?.sourceLsn ?? -1n;
       // A source that is not exactly-once may repeat an update after the delete of its row. It then repeats the delete
       // too.
       if (isPartial(row))
@@ -320,7 +321,7 @@ export class PostgresSinkTask implements SinkTask {
       const next = rows[index + 1]?.change.record.origin;
       if (next?.partition === partition && next.topic === topic) continue;
       const lastRecord = timestamp === undefined ? undefined : { offset, timestamp };
-      moves.set(keyOf(record.origin), {
+      moves.set(partitionName(record.origin), {
         topic,
         partition,
         offset: offset + 1,

@@ -2,6 +2,7 @@
  * Reads and sets up the publication. Others may rely on it too, so the connector only ever adds whole tables. It never
  * removes a table, a row filter or a column list.
  */
+import { listed } from '@skarab/base';
 import { JavaPattern, type Logger, PermanentError } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { quoteIdentifier, quoteLiteral, quoteTable } from '../connection/sql.ts';
@@ -31,9 +32,7 @@ const LISTS_CAPTURED = 'Created by Skarab Connect, which adds the captured table
 const ALTER_TABLE = 'set local lock_timeout = 1000; alter table';
 const MAX_NAMED = 20;
 
-export const namesOf = (tables: readonly ListedTable[]): string =>
-  tables.slice(0, MAX_NAMED).map(idOf).join(', ') +
-  (tables.length > MAX_NAMED ? ` and ${tables.length - MAX_NAMED} more` : '');
+export const namesOf = (tables: readonly ListedTable[]): string => listed(tables.map(idOf), ', ', MAX_NAMED);
 
 export async function readPublication(connection: Connection, name: string): Promise<Publication | undefined> {
   // Row filters, column lists and schemas exist from PostgreSQL 15 on.

@@ -2,6 +2,7 @@
  * Warns before the WAL that the replication slot retains fills the database's disk. This check runs in the connector
  * rather than in the task, because the risk is greatest when the task has failed.
  */
+import { messageOf } from '@skarab/base';
 import { sleep } from '@skarab/connector';
 import { inSession, type SourceContext } from './connections.ts';
 import { readSlot, type Slot } from './slot.ts';
@@ -50,7 +51,7 @@ export async function guardSlot(context: SourceContext): Promise<void> {
       risk = slot && describeRisk(slot, settings['slot.guard.warn.bytes']);
     } catch (error) {
       slot = undefined;
-      risk = signal.aborted ? undefined : `the guard cannot measure the slot: ${(error as Error).message}`;
+      risk = signal.aborted ? undefined : `the guard cannot measure the slot: ${messageOf(error)}`;
     }
 
     if (risk !== undefined && (risk !== warned.risk || clock.monotonicMs() - warned.atMs >= REPEAT_WARNING_MS)) {

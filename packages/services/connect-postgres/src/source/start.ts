@@ -3,7 +3,7 @@
  * stream.
  */
 
-import { randomHexUuid } from '@skarab/base';
+import { messageOf, randomHexUuid } from '@skarab/base';
 import { PermanentError, RetriableError, type SourceItem, type SourceTask, sleep } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { quoteIdentifier } from '../connection/sql.ts';
@@ -264,10 +264,7 @@ async function dropOnStop({ context }: TaskDependencies): Promise<void> {
       dropSlot(connection, context.settings['slot.name']),
     );
   } catch (error) {
-    context.logger.warn(
-      { slot: context.settings['slot.name'] },
-      `the slot was not dropped: ${(error as Error).message}`,
-    );
+    context.logger.warn({ slot: context.settings['slot.name'] }, `the slot was not dropped: ${messageOf(error)}`);
   } finally {
     timer.cancel();
   }

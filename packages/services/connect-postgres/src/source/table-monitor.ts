@@ -2,7 +2,7 @@
  * Keeps checking what the source relies on: the publication, the identity of each table, replica identities and
  * row-level security. What it finds goes into the task's status, and the other tables continue.
  */
-import { ConcurrencyLimit, getOrInsert } from '@skarab/base';
+import { ConcurrencyLimit, getOrInsert, messageOf } from '@skarab/base';
 import { sleep, type TopicState } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { mayHaveRows } from '../connection/database-error.ts';
@@ -59,7 +59,7 @@ export class TableMonitor {
       this.#report('check', undefined);
     } catch (error) {
       if (!signal.aborted)
-        this.#report('check', `The publication and the tables cannot be checked: ${(error as Error).message}`);
+        this.#report('check', `The publication and the tables cannot be checked: ${messageOf(error)}`);
     }
   }
 
@@ -147,7 +147,7 @@ export class TableMonitor {
       this.#report('topics', undefined);
       return topics;
     } catch (error) {
-      if (!signal.aborted) this.#report('topics', `The topics cannot be checked: ${(error as Error).message}`);
+      if (!signal.aborted) this.#report('topics', `The topics cannot be checked: ${messageOf(error)}`);
       return [];
     }
   }

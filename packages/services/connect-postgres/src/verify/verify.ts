@@ -1,5 +1,5 @@
 /** Compares the tables that a source captures with their topics, or with the copies that a sink keeps. */
-import { silentLogger } from '@skarab/base';
+import { messageOf, silentLogger } from '@skarab/base';
 import { type Clock, type Properties, readSettings } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { mayHaveRows } from '../connection/database-error.ts';
@@ -99,7 +99,7 @@ export async function* verifyTables(options: VerifyOptions): AsyncGenerator<Tabl
         !(await mayHaveRows(source.query(`select from ${ownRowsOf(listed)} limit 1`)));
       yield isEmpty
         ? { ...report, verdict: 'equal', isComplete: true }
-        : { ...report, verdict: 'unverified', reason: (error as Error).message, isComplete: false };
+        : { ...report, verdict: 'unverified', reason: messageOf(error), isComplete: false };
     }
   }
 }

@@ -2,6 +2,7 @@
  * The partitioner: it selects the directory for each record, and the rotation time of its file. Source: the
  * partitioners of Confluent's storage connectors.
  */
+import { messageOf } from '@skarab/base';
 import { DAY_MS, dateFormat, HOUR_MS, zoneOffsets } from '@skarab/base/dates';
 import { fieldOf, isFields, timeMsOf } from '@skarab/connect-plugins/data';
 import { ConfigError, type Data, DataError, type SinkRecord } from '@skarab/connector';
@@ -126,7 +127,7 @@ function compilePathFormat(pattern: string): (localMs: number) => string {
       { timeZone: 'UTC' },
     );
   } catch (error) {
-    throw new ConfigError('path.format', pattern, (error as Error).message);
+    throw new ConfigError('path.format', pattern, messageOf(error));
   }
 }
 

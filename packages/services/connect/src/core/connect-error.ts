@@ -28,8 +28,6 @@ export class WrongWorkerError extends ConnectError {
   }
 }
 
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
-
 /**
  * Whether an error is retriable. It checks the `retriable` property instead of the class, because the error may come
  * from another thread or another copy of the package.

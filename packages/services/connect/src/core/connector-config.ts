@@ -2,10 +2,9 @@
  * The common connector settings, which the worker itself reads from each connector's configuration. Source:
  * ConnectorConfig, SourceConnectorConfig, SinkConnectorConfig.
  */
-import { ConfigError, reasonInvalidTopicName } from '@skarab/base';
+import { ConfigError, messageOf, reasonInvalidTopicName } from '@skarab/base';
 import { JavaPattern, type Properties, setting, withoutPrefix } from '@skarab/connector';
 import type { TaskSettings } from '../worker-settings.ts';
-import { messageOf } from './connect-error.ts';
 import type { PluginType } from './plugin-catalogue.ts';
 
 /** The worker settings that a connector or task needs. It is plain data, so it can be sent to another thread. */

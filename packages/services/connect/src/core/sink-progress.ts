@@ -2,6 +2,7 @@
  * Tracks a sink task's position in each partition, and which offsets it may commit. All partitions and offsets are the
  * original ones, from before any transform.
  */
+import { partitionName } from '@skarab/base';
 import type { LogPosition, PartitionOffset, TopicPartition } from '@skarab/connector';
 
 interface Progress extends TopicPartition {
@@ -14,8 +15,6 @@ interface Progress extends TopicPartition {
   log?: Pick<LogPosition, 'topicId' | 'leaderEpoch'>;
 }
 
-export const keyOf = ({ topic, partition }: TopicPartition): string => `${partition} ${topic}`;
-
 export class SinkProgress {
   readonly #partitions = new Map<string, Progress>();
 
@@ -27,12 +26,12 @@ export class SinkProgress {
   assign(partitions: readonly TopicPartition[]): void {
     for (const { topic, partition } of partitions) {
       const progress = { topic, partition, position: undefined, safe: undefined, committed: undefined };
-      this.#partitions.set(keyOf(progress), progress);
+      this.#partitions.set(partitionName(progress), progress);
     }
   }
 
   revoke(partitions: readonly TopicPartition[]): void {
-    for (const partition of partitions) this.#partitions.delete(keyOf(partition));
+    for (const partition of partitions) this.#partitions.delete(partitionName(partition));
   }
 
   /** Call this when the consumer seeks to another offset. */
@@ -49,7 +48,7 @@ export class SinkProgress {
    * skipped.
    */
   onPut(firstOffset: number, next: LogPosition): void {
-    const progress = this.#partitions.get(keyOf(next));
+    const progress = this.#partitions.get(partitionName(next));
     if (progress === undefined) return;
     progress.safe ??= firstOffset;
     progress.position = next.offset;
@@ -58,7 +57,10 @@ export class SinkProgress {
 
   /** Returns each partition's position after the last record passed to `put`. */
   positions(partitions?: readonly TopicPartition[]): LogPosition[] {
-    return this.#offsets('position', partitions).map((one) => ({ ...one, ...this.#partitions.get(keyOf(one))!.log }));
+    return this.#offsets('position', partitions).map((one) => ({
+      ...one,
+      ...this.#partitions.get(partitionName(one))!.log,
+    }));
   }
 
   /** Returns the offsets to rewind to if the task loses the records that it has not made durable yet. */
@@ -75,7 +77,7 @@ export class SinkProgress {
    */
   committable(durable: readonly LogPosition[]): LogPosition[] {
     return durable.flatMap(({ topic, partition, offset, metadata }) => {
-      const { position = -1, committed, log } = this.#partitions.get(keyOf({ topic, partition })) ?? {};
+      const { position = -1, committed, log } = this.#partitions.get(partitionName({ topic, partition })) ?? {};
       if (offset < 0 || offset > position || offset === committed) return [];
       // With the leader epoch, the next owner of the partition detects a truncation.
       const leaderEpoch = offset === position ? log?.leaderEpoch : undefined;
@@ -104,7 +106,9 @@ export class SinkProgress {
   }
 
   #chosen(partitions: readonly TopicPartition[] | undefined): Progress[] {
-    return partitions?.flatMap((one) => this.#partitions.get(keyOf(one)) ?? []) ?? [...this.#partitions.values()];
+    return (
+      partitions?.flatMap((one) => this.#partitions.get(partitionName(one)) ?? []) ?? [...this.#partitions.values()]
+    );
   }
 }
 

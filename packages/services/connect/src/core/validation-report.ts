@@ -1,8 +1,8 @@
 /** The result of validating a configuration, in the form of the REST API. Source: ConfigInfos, ConfigKeyInfo. */
 
+import { messageOf } from '@skarab/base';
 import { HIDDEN } from '@skarab/config';
 import type { PluginSetting, PluginSettings, Properties } from '@skarab/connector';
-import { messageOf } from './connect-error.ts';
 import { sinkConfig, sourceConfig } from './connector-config.ts';
 import type { PluginDescription, SettingDescription } from './plugin-catalogue.ts';
 

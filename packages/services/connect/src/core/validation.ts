@@ -1,5 +1,5 @@
 /** Validates a connector configuration, without contacting any external system. Source: AbstractHerder. */
-import { ConfigError } from '@skarab/base';
+import { ConfigError, messageOf } from '@skarab/base';
 import {
   JavaPattern,
   type Plugin,
@@ -13,7 +13,6 @@ import {
   withoutPrefix,
 } from '@skarab/connector';
 import { CLIENT_KINDS, type ClientKind, groupOfSink, reasonForbidden } from './client-properties.ts';
-import { messageOf } from './connect-error.ts';
 import {
   aliasesIn,
   CONVERTER_ROLES,

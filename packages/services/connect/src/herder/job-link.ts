@@ -2,10 +2,10 @@
  * Implements `WorkerLink`, the interface that a running connector or task uses to call its worker. Each run has its own
  * link.
  */
-import { backoffMs, ConcurrencyLimit, StateError, sleep, withDeadline } from '@skarab/base';
+import { backoffMs, ConcurrencyLimit, messageOf, StateError, sleep, withDeadline } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
 import { type ConnectorState, needsTasks, stringProperties } from '../core/config-state.ts';
-import { ConnectError, isRetriable, messageOf } from '../core/connect-error.ts';
+import { ConnectError, isRetriable } from '../core/connect-error.ts';
 import { keyOf } from '../core/job.ts';
 import { restorePlaceholders } from '../core/secrets.ts';
 import type { JobSpec, Stall, WorkerLink } from '../job/job-contract.ts';

@@ -3,8 +3,9 @@
  * fencing.
  */
 import { Buffer } from 'node:buffer';
+import { messageOf } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
-import { ConnectError, messageOf, WrongWorkerError } from '../core/connect-error.ts';
+import { ConnectError, WrongWorkerError } from '../core/connect-error.ts';
 import type { Leader } from './leader.ts';
 import type { WorkerDependencies } from './worker-dependencies.ts';
 import { checkSignature, type LeaderPort, sign, type WorkerRequest } from './worker-request.ts';

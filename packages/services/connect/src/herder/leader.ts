@@ -3,13 +3,13 @@
  * key.
  */
 import { Buffer } from 'node:buffer';
-import { ConcurrencyLimit, getOrInsert, type Timer } from '@skarab/base';
+import { ConcurrencyLimit, getOrInsert, messageOf, type Timer } from '@skarab/base';
 import type { Producer } from '@skarab/client';
 import type { Properties } from '@skarab/connector';
 import { clientProperties } from '../core/client-properties.ts';
 import { configRecords, type StringRecord } from '../core/config-records.ts';
 import type { ConnectorState } from '../core/config-state.ts';
-import { ConnectError, isRetriable, messageOf, WrongWorkerError } from '../core/connect-error.ts';
+import { ConnectError, isRetriable, WrongWorkerError } from '../core/connect-error.ts';
 import { connectorJob, transactionalIdOf } from '../core/job.ts';
 import { createRedactor } from '../core/secrets.ts';
 import { createKafka } from '../job/worker-context.ts';

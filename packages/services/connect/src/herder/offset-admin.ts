@@ -1,15 +1,14 @@
 /** Reads, alters and resets the offsets of a connector. Source: KIP-875. */
-import { sleep } from '@skarab/base';
+import { messageOf, partitionName, sleep } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import type { SinkOffsetChange, SourceKey, SourceOffsetChange } from '@skarab/connector';
 import { clientProperties, groupOfSink } from '../core/client-properties.ts';
 import type { StringRecord } from '../core/config-records.ts';
 import type { ConnectorState } from '../core/config-state.ts';
-import { ConnectError, codeOf, messageOf, WrongWorkerError } from '../core/connect-error.ts';
+import { ConnectError, codeOf, WrongWorkerError } from '../core/connect-error.ts';
 import { connectorJob, transactionalIdOf } from '../core/job.ts';
 import { CONNECTOR_TYPES } from '../core/plugin-catalogue.ts';
 import { createRedactor } from '../core/secrets.ts';
-import { keyOf } from '../core/sink-progress.ts';
 import { changeRecords, positionsIn } from '../core/stored-offsets.ts';
 import type { JobSpec, OffsetChanges } from '../job/job-contract.ts';
 import { createKafka } from '../job/worker-context.ts';
@@ -141,11 +140,11 @@ export class OffsetAdmin {
 
     const isConfirmed = await check(changes);
     const { offsets } = await admin.listGroupOffsets(group);
-    const committed = new Map(offsets.map((one) => [keyOf(one), one]));
+    const committed = new Map(offsets.map((one) => [partitionName(one), one]));
     const altered = changes.flatMap(({ topic, partition, offset }) => {
       if (offset === null) return [];
       // A task's metadata describes the records before its offset, so it stays true unless the offset moves back.
-      const old = committed.get(keyOf({ topic, partition }));
+      const old = committed.get(partitionName({ topic, partition }));
       return { topic, partition, offset, ...(old?.metadata && offset >= old.offset && { metadata: old.metadata }) };
     });
     const deleted = changes.flatMap(({ topic, partition, offset }) => (offset === null ? [{ topic, partition }] : []));

@@ -1,8 +1,8 @@
 /** The partitions that a sink task cannot write at present. They are paused, so that the other partitions continue. */
+import { messageOf, partitionName } from '@skarab/base';
 import type { Consumer } from '@skarab/client';
 import type { TopicPartition } from '@skarab/connector';
-import { isRetriable, messageOf } from '../core/connect-error.ts';
-import { keyOf } from '../core/sink-progress.ts';
+import { isRetriable } from '../core/connect-error.ts';
 import type { JobScope } from './job-scope.ts';
 
 export interface Blocked extends TopicPartition {
@@ -32,7 +32,7 @@ export class BlockedPartitions {
   }
 
   has(blocked: Blocked): boolean {
-    return this.#blocked.get(keyOf(blocked)) === blocked;
+    return this.#blocked.get(partitionName(blocked)) === blocked;
   }
 
   /** Whether a partition of the topic waits for a restart. */
@@ -42,7 +42,7 @@ export class BlockedPartitions {
 
   add({ topic, partition }: TopicPartition, firstOffset: number | undefined, error: unknown): Blocked {
     const blocked = { topic, partition, firstOffset, error };
-    this.#blocked.set(keyOf(blocked), blocked);
+    this.#blocked.set(partitionName(blocked), blocked);
     this.#apply();
     return blocked;
   }
@@ -53,23 +53,23 @@ export class BlockedPartitions {
   }
 
   remove(blocked: Blocked): void {
-    this.#blocked.delete(keyOf(blocked));
+    this.#blocked.delete(partitionName(blocked));
     this.#apply();
   }
 
   /** Forgets partitions, and moves the consumer back to the records that the task has not accepted. */
   revoke(partitions: readonly TopicPartition[]): void {
-    const dropped = partitions.flatMap((one) => this.#blocked.get(keyOf(one)) ?? []);
+    const dropped = partitions.flatMap((one) => this.#blocked.get(partitionName(one)) ?? []);
     if (dropped.length === 0 || this.#scope.signal.aborted) return;
     for (const { topic, partition, firstOffset: offset } of this.#assigned(dropped))
       if (offset !== undefined) this.#consumer.resumeAt({ topic, partition, offset });
-    for (const one of dropped) this.#blocked.delete(keyOf(one));
+    for (const one of dropped) this.#blocked.delete(partitionName(one));
     this.#apply();
   }
 
   #assigned(among: Iterable<Blocked>): Blocked[] {
-    const assigned = new Set(this.#consumer.assignment.map(keyOf));
-    return [...among].filter((one) => assigned.has(keyOf(one)));
+    const assigned = new Set(this.#consumer.assignment.map(partitionName));
+    return [...among].filter((one) => assigned.has(partitionName(one)));
   }
 
   #apply(): void {
@@ -77,7 +77,7 @@ export class BlockedPartitions {
     if (this.#scope.isPaused) this.#consumer.pause();
     else {
       this.#consumer.pause(this.#assigned(this.#blocked.values()));
-      this.#consumer.resume(this.#consumer.assignment.filter((one) => !this.#blocked.has(keyOf(one))));
+      this.#consumer.resume(this.#consumer.assignment.filter((one) => !this.#blocked.has(partitionName(one))));
     }
     this.#report();
   }

@@ -1,8 +1,8 @@
 /** The dead letter queue (DLQ) of a sink task. Source: DeadLetterQueueReporter. */
-import { stackOf } from '@skarab/base';
+import { messageOf, stackOf } from '@skarab/base';
 import type { ConsumerRecord, HeaderValue, Producer } from '@skarab/client';
 import type { SettingsOf } from '@skarab/connector';
-import { codeOf, explainReplicationFactorError, messageOf } from '../core/connect-error.ts';
+import { codeOf, explainReplicationFactorError } from '../core/connect-error.ts';
 import type { sinkConfig } from '../core/connector-config.ts';
 import type { JobScope } from './job-scope.ts';
 import type { Stage } from './record-stages.ts';

@@ -1,4 +1,5 @@
 /** Runs plugins in the current thread. */
+import { messageOf } from '@skarab/base';
 import {
   type Plugin,
   type Properties,
@@ -6,7 +7,7 @@ import {
   type SinkConnector,
   type SourceConnector,
 } from '@skarab/connector';
-import { ConnectError, messageOf } from '../core/connect-error.ts';
+import { ConnectError } from '../core/connect-error.ts';
 import {
   commonConfig,
   MAX_TASKS,

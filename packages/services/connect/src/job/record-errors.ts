@@ -2,9 +2,9 @@
  * Error handling for failed records. A record is retried and reported. Then it is skipped, or the task fails. Source:
  * KIP-298.
  */
-import { backoffMs, KafkaError, type LogFields, sleep } from '@skarab/base';
+import { backoffMs, KafkaError, type LogFields, messageOf, sleep } from '@skarab/base';
 import { PermanentError, readSettings, type SettingsOf } from '@skarab/connector';
-import { isRetriable, messageOf } from '../core/connect-error.ts';
+import { isRetriable } from '../core/connect-error.ts';
 import { commonConfig } from '../core/connector-config.ts';
 import type { JobScope } from './job-scope.ts';
 import type { Eventually, Stage } from './record-stages.ts';

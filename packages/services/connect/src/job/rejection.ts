@@ -1,7 +1,8 @@
 /** Ends a source task after Kafka has rejected one of its records. */
+import { messageOf } from '@skarab/base';
 import type { Producer } from '@skarab/client';
 import { RetriableError, type SourcePosition, type SourceRecord, type SourceTask } from '@skarab/connector';
-import { codeOf, messageOf } from '../core/connect-error.ts';
+import { codeOf } from '../core/connect-error.ts';
 import { offsetRecord } from '../core/stored-offsets.ts';
 import type { JobScope } from './job-scope.ts';
 

@@ -1,7 +1,7 @@
 /** Measures a sink task's lag in time, from the timestamps of the records. */
+import { partitionName } from '@skarab/base';
 import type { Consumer, ConsumerBatch } from '@skarab/client';
 import type { TopicPartition } from '@skarab/connector';
-import { keyOf } from '../core/sink-progress.ts';
 import type { JobScope } from './job-scope.ts';
 
 export class SinkLag {
@@ -26,21 +26,21 @@ export class SinkLag {
 
   onTaken(batch: ConsumerBatch): void {
     const [firstMs, lastMs] = [batch.records[0]!.timestamp, batch.records.at(-1)!.timestamp];
-    this.#batches.set(keyOf(batch), { firstMs, lastMs, isPending: true });
+    this.#batches.set(partitionName(batch), { firstMs, lastMs, isPending: true });
   }
 
   onDelivered(partition: TopicPartition): void {
-    const batch = this.#batches.get(keyOf(partition));
+    const batch = this.#batches.get(partitionName(partition));
     if (batch !== undefined) batch.isPending = false;
   }
 
   revoke(partitions: readonly TopicPartition[]): void {
-    for (const partition of partitions) this.#batches.delete(keyOf(partition));
+    for (const partition of partitions) this.#batches.delete(partitionName(partition));
   }
 
   /** For records that have not been read yet, the last accepted record gives an upper bound of their age. */
   #lagMs(partition: TopicPartition, unread: number | undefined, nowMs: number): number | undefined {
-    const batch = this.#batches.get(keyOf(partition));
+    const batch = this.#batches.get(partitionName(partition));
     if (batch?.isPending !== true && unread === 0) return 0;
     if (batch === undefined || batch.firstMs < 0) return undefined;
     return nowMs - (batch.isPending ? batch.firstMs : batch.lastMs);

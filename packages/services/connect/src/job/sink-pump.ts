@@ -2,12 +2,12 @@
  * Consumes and converts records, and passes them to a sink task. It commits the offsets of the records that the task
  * has made durable.
  */
-import { backoffMs, ConcurrencyLimit, sleep, TimeSlice, ZERO_UUID } from '@skarab/base';
+import { backoffMs, ConcurrencyLimit, messageOf, partitionName, sleep, TimeSlice, ZERO_UUID } from '@skarab/base';
 import type { Consumer, ConsumerBatch, ConsumerOptions, ConsumerRecord } from '@skarab/client';
 import type { LogPosition, PositionReset, SinkRecord, SinkTask, TopicPartition } from '@skarab/connector';
-import { isRetriable, messageOf } from '../core/connect-error.ts';
+import { isRetriable } from '../core/connect-error.ts';
 import { captureFailure } from '../core/restart-policy.ts';
-import { keyOf, SinkProgress } from '../core/sink-progress.ts';
+import { SinkProgress } from '../core/sink-progress.ts';
 import { type Blocked, BlockedPartitions } from './blocked-partitions.ts';
 import { watchConsumer } from './consumer-watch.ts';
 import type { DeadLetterQueue } from './dead-letter-queue.ts';
@@ -295,8 +295,8 @@ export class SinkPump {
 
   /** Seeks to the given offsets, skipping partitions that are no longer assigned. */
   #seek(positions: readonly LogPosition[]): void {
-    const assigned = new Set(this.#consumer.assignment.map(keyOf));
-    for (const position of positions.filter((one) => assigned.has(keyOf(one)))) {
+    const assigned = new Set(this.#consumer.assignment.map(partitionName));
+    for (const position of positions.filter((one) => assigned.has(partitionName(one)))) {
       this.#progress.onSeek(position);
       this.#consumer.resumeAt(position);
     }

@@ -2,11 +2,11 @@
  * Writes the records of a source task to Kafka, and stores its offsets afterwards, so that each record arrives at least
  * once.
  */
-import { type KafkaError, withDeadline } from '@skarab/base';
+import { type KafkaError, messageOf, withDeadline } from '@skarab/base';
 import type { Producer } from '@skarab/client';
 import { writeBatch } from '@skarab/client/batches';
 import type { PartitionOffset, SourceBatch, SourcePosition, SourceRecord, SourceTask } from '@skarab/connector';
-import { isRetriable, messageOf } from '../core/connect-error.ts';
+import { isRetriable } from '../core/connect-error.ts';
 import { SourceProgress, type SubmittedRecord } from '../core/source-progress.ts';
 import { offsetRecord } from '../core/stored-offsets.ts';
 import { type DeliveryWatch, type InFlight, settle } from './delivery-watch.ts';

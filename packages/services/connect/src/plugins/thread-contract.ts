@@ -1,9 +1,8 @@
 /** The calls that the worker and a plugin thread can make to each other. */
 
-import type { LogFields, Logger } from '@skarab/base';
-import { stackOf } from '@skarab/base';
+import { type LogFields, type Logger, messageOf, stackOf } from '@skarab/base';
 import type { ErrorCodec } from '@skarab/threads/calls';
-import { ConnectError, isRetriable, messageOf } from '../core/connect-error.ts';
+import { ConnectError, isRetriable } from '../core/connect-error.ts';
 import type { PluginDescription } from '../core/plugin-catalogue.ts';
 import type { JobSpec, PluginHost, WorkerLink } from '../job/job-contract.ts';
 

@@ -2,10 +2,10 @@
  * Runs a job in its own thread, together with its converters, transforms and Kafka clients. Records never cross between
  * threads.
  */
-import { startThread, type Timer } from '@skarab/base';
+import { messageOf, startThread, type Timer } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
 import { CallableThread, type ThreadCalls } from '@skarab/threads/calls';
-import { ConnectError, messageOf } from '../core/connect-error.ts';
+import { ConnectError } from '../core/connect-error.ts';
 import { captureFailure, type Failure } from '../core/restart-policy.ts';
 import { createRedactor } from '../core/secrets.ts';
 import type { Validation } from '../core/validation-report.ts';

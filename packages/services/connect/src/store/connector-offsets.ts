@@ -2,10 +2,9 @@
  * The offsets of one source connector. They are kept in the worker's offset store. A connector may also have its own
  * offsets topic, and the offsets in that topic then take precedence. Source: ConnectorOffsetBackingStore.
  */
-import type { Logger } from '@skarab/base';
+import { type Logger, messageOf } from '@skarab/base';
 import { OnDemand } from '@skarab/service';
 import type { StringRecord } from '../core/config-records.ts';
-import { messageOf } from '../core/connect-error.ts';
 import type { OffsetTable, StoredOffsets } from '../core/stored-offsets.ts';
 import type { RecordLog } from './record-log.ts';
 

@@ -1,9 +1,9 @@
 /** The offsets file of a standalone worker. */
 import { open, readFile, rename, rm } from 'node:fs/promises';
-import { ConcurrencyLimit, StateError } from '@skarab/base';
+import { ConcurrencyLimit, messageOf, StateError } from '@skarab/base';
 import { checkOwnership } from '@skarab/base/private-directory';
 import type { StringRecord } from '../core/config-records.ts';
-import { codeOf, messageOf } from '../core/connect-error.ts';
+import { codeOf } from '../core/connect-error.ts';
 import { decodeOffsetFile, encodeOffsetFile } from '../core/offset-file-format.ts';
 import type { OffsetTable } from '../core/stored-offsets.ts';
 import type { RecordLog } from './record-log.ts';

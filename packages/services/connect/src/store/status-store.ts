@@ -2,9 +2,9 @@
  * The statuses of all connectors and tasks. This worker's updates are written in the background, and retried after
  * retriable errors.
  */
-import { type Clock, type Logger, sleep, withDeadline } from '@skarab/base';
+import { type Clock, type Logger, messageOf, sleep, withDeadline } from '@skarab/base';
 import type { StringRecord } from '../core/config-records.ts';
-import { isRetriable, messageOf } from '../core/connect-error.ts';
+import { isRetriable } from '../core/connect-error.ts';
 import type { Job } from '../core/job.ts';
 import { type Status, type StatusTable, statusRecord, topicRecord } from '../core/status-table.ts';
 import type { RecordLog } from './record-log.ts';

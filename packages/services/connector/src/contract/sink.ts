@@ -1,5 +1,6 @@
 /** The interfaces of a sink connector, which writes Kafka records to an external system. */
-import type { LogPosition, PartitionOffset, SinkRecord, TopicPartition } from '../data/record.ts';
+import type { TopicPartition } from '@skarab/base';
+import type { LogPosition, PartitionOffset, SinkRecord } from '../data/record.ts';
 import type { PluginSettings, Properties } from '../settings/setting.ts';
 import type { Connector, ConnectorContext } from './plugin.ts';
 

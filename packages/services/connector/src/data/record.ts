@@ -8,6 +8,7 @@
  * A schemaless number that is a safe integer counts as an integer, so `1.0` is represented as a `WholeFloat`. Only
  * TimestampConverter puts a `Date` into a schemaless value, and as on the JVM, JsonConverter rejects it.
  */
+import type { TopicPartition } from '@skarab/base';
 import type { Schema } from './schema.ts';
 
 /** A value with its schema. */
@@ -66,14 +67,6 @@ export interface SourcePosition {
  * for it.
  */
 export interface SourceRecord extends ConnectRecord, Partial<SourcePosition> {}
-
-/** A partition of a topic. */
-export interface TopicPartition {
-  /** The name of the topic. */
-  readonly topic: string;
-  /** The number of the partition. */
-  readonly partition: number;
-}
 
 /** An offset in a topic partition. */
 export interface PartitionOffset extends TopicPartition {

@@ -3,7 +3,7 @@
  * same as in Kafka's ConfigDef.
  */
 
-import { ConfigError, reasonInvalidTopicName } from '@skarab/base';
+import { ConfigError, messageOf, reasonInvalidTopicName } from '@skarab/base';
 import { JavaPattern } from '@skarab/base/java-regex';
 import { type ConfigType, parseConfigValue, type Validator } from '@skarab/config/config-def';
 
@@ -113,7 +113,7 @@ function parsePattern(text: string, name: string): JavaPattern {
   try {
     return new JavaPattern(text);
   } catch (error) {
-    throw new ConfigError(name, text, `Invalid regex: ${(error as Error).message}`);
+    throw new ConfigError(name, text, `Invalid regex: ${messageOf(error)}`);
   }
 }
 

@@ -1,6 +1,7 @@
 /** Runs a sink task without a worker and without Kafka. */
+import { partitionName, type TopicPartition } from '@skarab/base';
 import type { SinkConnector, SinkTask } from '../contract/sink.ts';
-import type { ConnectRecord, LogPosition, PartitionOffset, SinkRecord, TopicPartition } from '../data/record.ts';
+import type { ConnectRecord, LogPosition, PartitionOffset, SinkRecord } from '../data/record.ts';
 import type { PluginSettings, Properties } from '../settings/setting.ts';
 import { connectorContext, type KitOptions, type MetricReaders, type ReportedStalls } from './contexts.ts';
 
@@ -9,8 +10,6 @@ export interface TestRecord extends ConnectRecord, Pick<LogPosition, 'topicId' |
   /** The record's offset. Default: the offset after the previous record of its partition, or 0. */
   readonly offset?: number;
 }
-
-const keyOf = ({ topic, partition }: TopicPartition): string => `${topic} ${partition}`;
 
 /**
  * A sink task under test.
@@ -60,7 +59,7 @@ export class SinkRun implements AsyncDisposable {
       flushDeadLetters: async () => {},
       clusterId: async () => 'test',
       committedOffsets: async (partitions) =>
-        options.committed?.filter((one) => partitions.map(keyOf).includes(keyOf(one))) ?? [],
+        options.committed?.filter((one) => partitions.map(partitionName).includes(partitionName(one))) ?? [],
       logStart: async ({ topic, partition }) => ({ topic, partition, offset: options.logStartOffset ?? 0 }),
       partitionCount: async () => options.partitionCount ?? 1,
       reject: (record, error) => {
@@ -84,8 +83,8 @@ export class SinkRun implements AsyncDisposable {
   async assign(partitions: readonly TopicPartition[]): Promise<readonly PartitionOffset[]> {
     const wanted = (await this.#task.onAssigned?.(partitions)) ?? [];
     for (const { topic, partition } of partitions)
-      this.#positions.set(keyOf({ topic, partition }), { topic, partition, offset: 0 });
-    for (const position of wanted) this.#positions.set(keyOf(position), position);
+      this.#positions.set(partitionName({ topic, partition }), { topic, partition, offset: 0 });
+    for (const position of wanted) this.#positions.set(partitionName(position), position);
     return wanted;
   }
 
@@ -99,7 +98,7 @@ export class SinkRun implements AsyncDisposable {
     const batch: SinkRecord[] = [];
     for (const { offset: given, partition = 0, topicId, leaderEpoch, ...record } of records) {
       const { topic } = record;
-      const key = keyOf({ topic, partition });
+      const key = partitionName({ topic, partition });
       if (!this.#positions.has(key)) await this.assign([{ topic, partition }]);
       const offset = given ?? (after.get(key) ?? this.#positions.get(key)!).offset;
       const log = { ...(topicId !== undefined && { topicId }), ...(leaderEpoch !== undefined && { leaderEpoch }) };

@@ -2,8 +2,10 @@
  * Interprets a filter in the Common Expression Language (CEL). An expression can access only the record. But an
  * expression can run for hours, so only a worker thread may use this file.
  */
+
 import { type CelInput, CelScalar, celEnv, celFunc, isCelError, parse, plan } from '@bufbuild/cel';
 import { strings } from '@bufbuild/cel/ext';
+import { messageOf } from '@skarab/base';
 import { VARIABLES } from './cel-values.ts';
 import type { FilterRecord, Variable } from './record-batch.ts';
 
@@ -61,7 +63,7 @@ export class CelProgram {
       this.#run = plan(environment, parsed);
       this.variables = all.filter((name) => names.includes(name));
     } catch (error) {
-      throw new Error(`The filter is not valid CEL: ${(error as Error).message}`);
+      throw new Error(`The filter is not valid CEL: ${messageOf(error)}`);
     }
     if (this.variables.length === 0) throw new Error(`The filter uses none of ${all.join(', ')}.`);
     if (unknown !== undefined) throw new Error(`The filter calls ${unknown}, which is not a known function.`);
@@ -80,7 +82,7 @@ export class CelProgram {
       if (typeof result === 'boolean') return result;
       return isCelError(result) ? result.message.slice(0, MAX_REASON_LENGTH) : 'the result is neither true nor false';
     } catch (error) {
-      return (error as Error).message.slice(0, MAX_REASON_LENGTH);
+      return messageOf(error).slice(0, MAX_REASON_LENGTH);
     }
   }
 }

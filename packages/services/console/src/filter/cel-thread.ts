@@ -1,6 +1,7 @@
 /** The entry point of the worker thread that evaluates CEL filters on records. */
 import { Buffer } from 'node:buffer';
 import { workerData } from 'node:worker_threads';
+import { messageOf } from '@skarab/base';
 import { serveCalls } from '@skarab/threads/calls';
 import { CelProgram, type FilterResult } from './cel-program.ts';
 import { type RecordBatch, unpackBatch, type Variable } from './record-batch.ts';
@@ -34,7 +35,7 @@ function evaluate({ expression, batch }: FilterRequest): FilterResponse {
   try {
     if (last?.expression !== expression) last = { expression, program: new CelProgram(expression) };
   } catch (error) {
-    return { error: (error as Error).message, variables: [], results: [] };
+    return { error: messageOf(error), variables: [], results: [] };
   }
   const { program } = last;
   const results = unpackBatch(batch, program.variables, buffer).map((record) => program.evaluate(record));

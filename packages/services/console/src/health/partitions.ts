@@ -1,5 +1,5 @@
 /** Checks the leaders and replicas of all topics. */
-import { nameOf } from '@skarab/client/internal';
+import { partitionName } from '@skarab/base';
 import type { CheckResult } from '../api/health.ts';
 import { buildCheckResult, unknownFinding } from '../core/health/findings.ts';
 import { isOffline, isUnderReplicated, MIN_ISR, partitionFindings } from '../core/health/partition-rules.ts';
@@ -39,7 +39,7 @@ export async function checkPartitions(view: ClusterView): Promise<CheckResult> {
         name,
         partitions,
         minIsr: () => minIsrOf(name),
-        addedReplicas: (partition) => moves.get(nameOf({ topic: name, partition })),
+        addedReplicas: (partition) => moves.get(partitionName({ topic: name, partition })),
       }),
     );
   for (const [name, why] of undescribed)

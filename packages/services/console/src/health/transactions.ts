@@ -1,7 +1,6 @@
 /** Finds transactions that stay open or hang, and so block the consumers of committed records. */
-import { ZERO_UUID } from '@skarab/base';
+import { partitionName, ZERO_UUID } from '@skarab/base';
 import type { TopicPartition } from '@skarab/client';
-import { nameOf } from '@skarab/client/internal';
 import type { CheckResult } from '../api/health.ts';
 import { buildCheckResult, type Finding, unknownFinding } from '../core/health/findings.ts';
 import { type OldTransaction, transactionFindings } from '../core/health/transaction-rules.ts';
@@ -40,7 +39,7 @@ export async function checkTransactions(view: ClusterView): Promise<CheckResult>
   const [unknown, blocked] = [new Map(all.undescribed), [] as Blocked[]];
   for (const { name: topic, partitions } of described)
     for (const { partition } of partitions) {
-      const name = nameOf({ topic, partition });
+      const name = partitionName({ topic, partition });
       const [end, startOffset] = [logs.ends(name), stable(name)];
       if (end instanceof Unknown) unknown.set(topic, end);
       else if (startOffset instanceof Unknown) unknown.set(topic, startOffset);
@@ -68,7 +67,7 @@ export async function checkTransactions(view: ClusterView): Promise<CheckResult>
 async function describeOld(view: ClusterView, blocked: readonly Blocked[]): Promise<OldTransaction[]> {
   const firstYoung = await readOffsets(view, blocked, new Date(view.clock.nowMs() - view.history.warningMs));
   const old = blocked.filter((one) => {
-    const offset = firstYoung(nameOf(one));
+    const offset = firstYoung(partitionName(one));
     return offset instanceof Unknown || offset === -1 || offset > one.startOffset;
   });
 
@@ -87,9 +86,9 @@ async function describeOld(view: ClusterView, blocked: readonly Blocked[]): Prom
 /** The result is the producer of a partition's oldest open transaction, or null if that transaction has ended. */
 async function readProducers(view: ClusterView, places: readonly Blocked[]) {
   const partitions = places.map(({ topic, partition }) => ({ topic, partition }));
-  const described = await readEach(view.admin.describeProducers(partitions), nameOf);
+  const described = await readEach(view.admin.describeProducers(partitions), partitionName);
   return (place: Blocked): Reading<Producer> | null => {
-    const found = described(nameOf(place));
+    const found = described(partitionName(place));
     if (found instanceof Unknown) return found;
     // Retention can move the last stable offset past the start of the transaction.
     const isOldest = ({ transactionStartOffset: start }: (typeof found.producers)[number]): boolean =>
@@ -119,7 +118,7 @@ async function askCoordinators(
 
     const found = described(transactionalId);
     if (found instanceof Unknown) return found.code === 'TRANSACTIONAL_ID_NOT_FOUND' ? null : found;
-    if (!found.partitions.some((one) => nameOf(one) === nameOf(place))) return null;
+    if (!found.partitions.some((one) => partitionName(one) === partitionName(place))) return null;
     return { transactionalId, openMs: clock.nowMs() - (found.startTimestamp ?? clock.nowMs()) };
   };
 }

@@ -1,9 +1,8 @@
 /**
  * A cluster as one Kafka principal sees it. Results are cached briefly, and are never shared with another principal.
  */
-import type { Clock } from '@skarab/base';
+import { type Clock, partitionName } from '@skarab/base';
 import type { Admin, Kafka, LogDir, OffsetSpec, Producer, TopicDescription, TopicPartition } from '@skarab/client';
-import { nameOf } from '@skarab/client/internal';
 import type { CallerClient } from '@skarab/service/callers';
 import { brokerCause } from '../core/health/findings.ts';
 import { OffsetHistory } from '../core/history/offset-history.ts';
@@ -113,7 +112,7 @@ export class ClusterView {
       const sizes = new Map<string, number>();
       for (const logDirs of (await unlessKafkaError(this.logDirs()))?.values() ?? [])
         for (const replica of ifKnown(logDirs)?.flatMap(({ replicas }) => replicas) ?? [])
-          sizes.set(nameOf(replica), Math.max(replica.size, sizes.get(nameOf(replica)) ?? 0));
+          sizes.set(partitionName(replica), Math.max(replica.size, sizes.get(partitionName(replica)) ?? 0));
       return sizes;
     });
   }
@@ -166,7 +165,7 @@ export class ClusterView {
     const queries = partitions.map(({ topic, partition }) => ({ topic, partition, at }));
     const isolationLevel = isCommitted ? 'read_committed' : 'read_uncommitted';
     const found = await unlessKafkaError(partialResults(this.admin.listOffsets(queries, { isolationLevel })));
-    return new Map(found?.map((one) => [nameOf(one), one.offset]));
+    return new Map(found?.map((one) => [partitionName(one), one.offset]));
   }
 }
 

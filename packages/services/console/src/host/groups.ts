@@ -1,4 +1,5 @@
 /** Reads the members and the committed offsets of classic, consumer, share and streams groups. */
+import { partitionName } from '@skarab/base';
 import type {
   DescribedGroup,
   DescribedMember,
@@ -7,7 +8,6 @@ import type {
   StreamsTasks,
   TopicPartition,
 } from '@skarab/client';
-import { nameOf } from '@skarab/client/internal';
 import type { GroupKind, GroupMember } from '../api/groups.ts';
 import { ifKnown, type Reading, type Readings, Unknown } from '../core/reading.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -61,7 +61,10 @@ export async function readCommits(
     if (found instanceof Unknown) return found;
     const failure = found.failures?.find(({ error }) => !error.code.startsWith('UNKNOWN_TOPIC'));
     if (failure !== undefined)
-      return new Unknown(`cannot list its offset in ${nameOf(failure)}: ${failure.error.message}`, failure.error.code);
+      return new Unknown(
+        `cannot list its offset in ${partitionName(failure)}: ${failure.error.message}`,
+        failure.error.code,
+      );
     return found.offsets.flatMap(({ topic, partition, startOffset: offset, lag }) =>
       offset === null ? [] : [{ topic, partition, offset, lag: lag ?? undefined }],
     );

@@ -1,7 +1,6 @@
 /** Measures the lag of groups, in offsets and in time. Whatever cannot be measured becomes the group's `gap`. */
-import { mapSliced } from '@skarab/base';
+import { mapSliced, partitionName } from '@skarab/base';
 import type { GroupListing, TopicDescription, TopicPartition } from '@skarab/client';
-import { nameOf } from '@skarab/client/internal';
 import { advanceGroup, finderOf, type GroupTrack, hasMembers, isRebalancing } from '../core/history/group-track.ts';
 import { advance, ageOf, type Position, type PositionTrack } from '../core/history/position-track.ts';
 import { BEYOND_END, ifKnown, type Reading, type Readings, Unknown } from '../core/reading.ts';
@@ -89,9 +88,9 @@ function placesOf(group: GroupFacts, { topics }: Logs): readonly Place[] {
   const unowned = (isRebalancing(listing.state) ? topicsOf(group) : []).flatMap(
     (topic) => ifKnown(topics(topic))?.partitions.map(({ partition }) => ({ topic, partition })) ?? [],
   );
-  const places = new Map<string, Place>([...unowned, ...commits].map((one) => [nameOf(one), one]));
+  const places = new Map<string, Place>([...unowned, ...commits].map((one) => [partitionName(one), one]));
   for (const { memberId: owner, partitions } of ifKnown(group.description)?.members ?? [])
-    for (const one of partitions) places.set(nameOf(one), { ...one, ...places.get(nameOf(one)), owner });
+    for (const one of partitions) places.set(partitionName(one), { ...one, ...places.get(partitionName(one)), owner });
   return [...places.values()];
 }
 
@@ -111,7 +110,7 @@ function positionAt(place: Place, { topics, ends, timeMs }: Logs, starts: Readin
   // A task of a streams group has no input from a topic that has fewer partitions than the other ones.
   if (committed === undefined && partition >= description.partitions.length) return null;
 
-  const name = nameOf(place);
+  const name = partitionName(place);
   const [endOffset, start] = [ends(name), starts(name)];
   const offset = committed === undefined ? start : Math.max(committed, ifKnown(start) ?? 0);
   if (endOffset instanceof Unknown) return endOffset;
@@ -136,12 +135,12 @@ async function readStarts(
 ): Promise<(index: number) => Readings<number>> {
   const unread = new Map<string, Place>();
   for (const place of places.flat())
-    if ((place.offset ?? -1) < (ifKnown(ends(nameOf(place))) ?? -1)) unread.set(nameOf(place), place);
+    if ((place.offset ?? -1) < (ifKnown(ends(partitionName(place))) ?? -1)) unread.set(partitionName(place), place);
   const starts = await readOffsets(view, [...unread.values()], 'earliest');
 
   // Kafka Streams deletes records right after its commit. So only a commit that is read after the start proves a loss.
   const isOvertaken = (place: Place): boolean =>
-    place.offset !== undefined && place.offset < (ifKnown(starts(nameOf(place))) ?? 0);
+    place.offset !== undefined && place.offset < (ifKnown(starts(partitionName(place))) ?? 0);
   const suspects = new Set(groups.filter((_, index) => places[index]!.some(isOvertaken)).map(({ listing }) => listing));
   const commitsOf = await readCommits(view, [...suspects]);
   return (index) => {
@@ -150,7 +149,7 @@ async function readStarts(
     const passed = new Set(
       ifKnown(commitsOf(listing))
         ?.filter((one) => !isOvertaken(one))
-        .map(nameOf),
+        .map(partitionName),
     );
     return (name) => (passed.has(name) ? 0 : starts(name));
   };

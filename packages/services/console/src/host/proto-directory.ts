@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import { ConfigError } from '@skarab/base';
+import { ConfigError, messageOf } from '@skarab/base';
 import { ProtoFiles } from '@skarab/serde';
 
 /**
@@ -18,6 +18,6 @@ export function loadProtoFiles(directory: string): ProtoFiles {
     if (paths.length === 0) throw new Error('it has no .proto file');
     return new ProtoFiles(new Map(paths.map((path) => [path, readFileSync(join(directory, path), 'utf8')])));
   } catch (error) {
-    throw new ConfigError('protobuf.directory', directory, `cannot be loaded: ${(error as Error).message}`);
+    throw new ConfigError('protobuf.directory', directory, `cannot be loaded: ${messageOf(error)}`);
   }
 }

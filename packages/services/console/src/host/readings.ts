@@ -1,6 +1,6 @@
 /** Reads topics and their offsets. What fails becomes `Unknown`, and is never silently left out. */
+import { partitionName } from '@skarab/base';
 import type { OffsetSpec, TopicDescription, TopicPartition } from '@skarab/client';
-import { nameOf } from '@skarab/client/internal';
 import { brokerCause } from '../core/health/findings.ts';
 import { missingBrokers } from '../core/health/partition-rules.ts';
 import { type Readings, Unknown } from '../core/reading.ts';
@@ -20,7 +20,7 @@ export async function readOffsets(
   isolationLevel: 'read_committed' | 'read_uncommitted' = 'read_uncommitted',
 ): Promise<Readings<number>> {
   const queries = partitions.map(({ topic, partition }) => ({ topic, partition, at }));
-  const found = await readEach(view.admin.listOffsets(queries, { isolationLevel }), nameOf);
+  const found = await readEach(view.admin.listOffsets(queries, { isolationLevel }), partitionName);
   return (name) => {
     const one = found(name);
     return one instanceof Unknown ? one : one.offset;
@@ -37,7 +37,7 @@ export async function readEnds(
   const failed = new Map<string, Unknown>();
   for (const { name: topic, partitions } of topics)
     for (const one of partitions) {
-      const name = nameOf({ topic, partition: one.partition });
+      const name = partitionName({ topic, partition: one.partition });
       const end = ends(name);
       if (one.leader === null)
         failed.set(name, new Unknown(`${name} has no leader`, '', missingBrokers([one]).map(brokerCause)));
@@ -56,6 +56,6 @@ export function readReassignments(view: ClusterView): Promise<ReadonlyMap<string
       : [];
   return view.cached('reassignments', async () => {
     const moves = await unlessKafkaError(list());
-    return new Map(moves?.map((move) => [nameOf(move), move.addingReplicas]));
+    return new Map(moves?.map((move) => [partitionName(move), move.addingReplicas]));
   });
 }

@@ -3,8 +3,7 @@
  * READ permission. Where it fails, the timestamp is searched with ListOffsets. Both are limited in count and time; what
  * they leave open stays unknown until the next sample.
  */
-import { getOrInsert } from '@skarab/base';
-import { nameOf } from '@skarab/client/internal';
+import { getOrInsert, partitionName } from '@skarab/base';
 import { type Head, nextOffset, type PositionTrack } from '../core/history/position-track.ts';
 import { narrow, nextLookup } from '../core/history/timestamp-search.ts';
 import { Unknown } from '../core/reading.ts';
@@ -40,7 +39,7 @@ export async function lookUpHeads(
     if (byOffset.size === MAX_SEARCHES) break;
     targetOf.set(
       track,
-      getOrInsert(byOffset, `${nameOf(track)} ${track.offset}`, () => ({ ...track })),
+      getOrInsert(byOffset, `${partitionName(track)} ${track.offset}`, () => ({ ...track })),
     );
   }
 
@@ -64,7 +63,7 @@ async function fetchHeads({ kafka, clock }: ClusterView, targets: readonly Targe
     if (error !== deadline.signal.reason) throw error;
   };
   await Promise.all(
-    [...Map.groupBy(targets, nameOf).values()].map((those) =>
+    [...Map.groupBy(targets, partitionName).values()].map((those) =>
       unlessKafkaError(fetchEach(those)).catch(ignoringTimeout),
     ),
   ).finally(() => timer.cancel());
@@ -86,7 +85,7 @@ async function fetchHead(scanner: LogScanner, target: Target): Promise<Head> {
 async function searchHeads({ admin, clock, history }: ClusterView, targets: readonly Target[]): Promise<void> {
   const endMs = clock.monotonicMs() + SEARCHING_MS;
   for (let round = 0; round < MAX_ROUNDS && clock.monotonicMs() < endMs; round++) {
-    const partitions = Map.groupBy(round === 0 ? targets : targets.slice(0, MAX_FETCHES), nameOf);
+    const partitions = Map.groupBy(round === 0 ? targets : targets.slice(0, MAX_FETCHES), partitionName);
     const lookups = [...partitions.values()].flatMap((those) => {
       const times = those.flatMap((target) => nextLookup(target, history.warningMs) ?? []);
       const { topic, partition } = those[0]!;
@@ -95,11 +94,11 @@ async function searchHeads({ admin, clock, history }: ClusterView, targets: read
     if (lookups.length === 0) return;
 
     const timeoutMs = Math.max(1, Math.ceil(endMs - clock.monotonicMs()));
-    const results = await readEach(admin.listOffsets(lookups, { timeoutMs }), nameOf);
+    const results = await readEach(admin.listOffsets(lookups, { timeoutMs }), partitionName);
     for (const lookup of lookups) {
-      const found = results(nameOf(lookup));
+      const found = results(partitionName(lookup));
       if (found instanceof Unknown) continue;
-      for (const target of partitions.get(nameOf(lookup))!)
+      for (const target of partitions.get(partitionName(lookup))!)
         if (!target.head.isFetched) target.head = narrow(target, lookup.at.getTime(), found);
     }
   }

@@ -2,9 +2,8 @@
  * Samples the offsets of all topics and groups, and adds them to the user's history. The number of requests hardly
  * grows with the number of topics and groups.
  */
-import { mapSliced } from '@skarab/base';
+import { mapSliced, partitionName } from '@skarab/base';
 import type { GroupListing, TopicDescription } from '@skarab/client';
-import { nameOf } from '@skarab/client/internal';
 import type { Judgement } from '../core/history/group-status.ts';
 import { type GroupTrack, hasMembers } from '../core/history/group-track.ts';
 import type { TopicSample } from '../core/history/offset-history.ts';
@@ -74,7 +73,9 @@ export function allLogs(view: ClusterView) {
     const logs: Logs = { topics: (name) => all.find(name) ?? further(name), ends, timeMs: view.clock.nowMs() };
     const topics = all.described.map((topic): TopicSample => {
       const { name, topicId, partitions } = topic;
-      const appended = sumOf(partitions.map(({ partition }) => ifKnown(ends(nameOf({ topic: name, partition })))));
+      const appended = sumOf(
+        partitions.map(({ partition }) => ifKnown(ends(partitionName({ topic: name, partition })))),
+      );
       return { name, topicId, appended, isInternal: ownerOf(topic) !== undefined };
     });
     return { all, topics, groups, logs };

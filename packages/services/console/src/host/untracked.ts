@@ -2,9 +2,8 @@
  * Finds the partitions that a group may have overlooked. For example, a Flink job assigns partitions to itself, and
  * never learns of one that is added to its topic. Its lag stays 0, because it has no offset there.
  */
-import { getOrInsert, mapSliced } from '@skarab/base';
+import { getOrInsert, mapSliced, partitionName } from '@skarab/base';
 import type { TopicDescription, TopicPartition } from '@skarab/client';
-import { nameOf } from '@skarab/client/internal';
 import type { UntrackedPartition } from '../core/history/group-track.ts';
 import { ifKnown, type Readings } from '../core/reading.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -25,7 +24,11 @@ export async function readUntracked(
   const written = new Map<string, Written[]>();
   const writtenIn = (topic: string, { partitions }: TopicDescription): Written[] =>
     partitions
-      .map(({ partition }) => ({ topic, partition, endOffset: ifKnown(ends(nameOf({ topic, partition }))) ?? 0 }))
+      .map(({ partition }) => ({
+        topic,
+        partition,
+        endOffset: ifKnown(ends(partitionName({ topic, partition }))) ?? 0,
+      }))
       .filter(({ endOffset }) => endOffset > 0);
 
   function* missingFrom(places: readonly TopicPartition[]): Generator<Written> {
@@ -42,7 +45,7 @@ export async function readUntracked(
   const distinct = [...new Set(missing.flat())];
   const starts = await readOffsets(view, distinct, 'earliest');
   const measured = new Map(
-    distinct.map((one) => [one, { ...one, length: one.endOffset - (ifKnown(starts(nameOf(one))) ?? 0) }]),
+    distinct.map((one) => [one, { ...one, length: one.endOffset - (ifKnown(starts(partitionName(one))) ?? 0) }]),
   );
   return missing.map((own) => own.map((one) => measured.get(one)!).filter(({ length }) => length > 0));
 }

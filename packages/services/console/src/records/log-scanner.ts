@@ -1,9 +1,9 @@
 /**
  * Reads offset ranges of partitions over one set of connections. It joins no consumer group, and commits no offsets.
  */
-import { type Clock, KafkaError, TimeSlice } from '@skarab/base';
+import { type Clock, KafkaError, partitionName, TimeSlice } from '@skarab/base';
 import type { ConsumerOptions, ConsumerRecord, Kafka } from '@skarab/client';
-import { type AssignedPartition, nameOf, PartitionReader } from '@skarab/client/internal';
+import { type AssignedPartition, PartitionReader } from '@skarab/client/internal';
 import type { Range } from '../core/record-page.ts';
 
 const RECORDS_PER_STEP = 200;
@@ -43,7 +43,7 @@ export class LogScanner implements AsyncDisposable {
     const change = (assigned: AssignedPartition, fields: Reading): void =>
       Object.assign(this.#readings.get(assigned) ?? {}, fields).wake?.();
     const fail = (what: string) => (assigned: AssignedPartition) =>
-      change(assigned, { error: new KafkaError('LOG_CHANGED', `${nameOf(assigned)} ${what} meanwhile`) });
+      change(assigned, { error: new KafkaError('LOG_CHANGED', `${partitionName(assigned)} ${what} meanwhile`) });
     this.#clock = clock;
     this.signal = signal;
     this.#slice = new TimeSlice(clock);
@@ -121,7 +121,8 @@ export class LogScanner implements AsyncDisposable {
   /** Resolves with the start of the log, at which reading continues. */
   async #skipDeleted(assigned: AssignedPartition, reading: Reading, position: number): Promise<number> {
     const [start = 0] = await this.#reader.offsetsAt('earliest', [assigned], { signal: this.signal });
-    if (start <= position) throw new KafkaError('OFFSET_NOT_FOUND', `${nameOf(assigned)} has no offset ${position}`);
+    if (start <= position)
+      throw new KafkaError('OFFSET_NOT_FOUND', `${partitionName(assigned)} has no offset ${position}`);
     reading.isOutOfRange = false;
     this.#reader.seek(assigned, start, assigned.topicId);
     return start;
@@ -131,7 +132,7 @@ export class LogScanner implements AsyncDisposable {
     const { promise, resolve } = Promise.withResolvers<void>();
     const { respondedAtMs } = assigned;
     const timer = this.#clock.after(STALL_MS, () => {
-      const text = `the leader of ${nameOf(assigned)} sends no records`;
+      const text = `the leader of ${partitionName(assigned)} sends no records`;
       if (Number.isFinite(to) || assigned.respondedAtMs === respondedAtMs)
         reading.error = new KafkaError('TIMEOUT', text, { retriable: true });
       resolve();

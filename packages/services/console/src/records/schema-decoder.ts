@@ -3,7 +3,7 @@
  * example, one binary UUID in 256 looks like a schema ID, and must not keep other records from being decoded.
  */
 import type { Buffer } from 'node:buffer';
-import type { Clock } from '@skarab/base';
+import { type Clock, messageOf } from '@skarab/base';
 import { RegistryError } from '@skarab/serde';
 import type { Field } from '../api/records.ts';
 import { guessField, schemaIdOf } from '../core/fields.ts';
@@ -53,7 +53,7 @@ export class SchemaDecoder {
       if (this.#loaded.size < MAX_FAILURES) this.#loaded.add(name);
       return { format: 'schema', text, size: bytes.length, schemaId: id };
     } catch (error) {
-      const note = (error as Error).message;
+      const note = messageOf(error);
       if (error instanceof RegistryError) this.#remember(name, error);
       return { ...guessField(bytes), note };
     }

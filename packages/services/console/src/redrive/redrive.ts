@@ -8,9 +8,8 @@
  * For example, the preview shows 40 records for `orders`, and the user confirms. Meanwhile, a record that names
  * `payments` is added. The run sends the 40 records, and not the new one.
  */
-import { KafkaError, reasonInvalidTopicName } from '@skarab/base';
+import { KafkaError, partitionName, reasonInvalidTopicName } from '@skarab/base';
 import type { ConsumerRecord, TopicDescription } from '@skarab/client';
-import { nameOf } from '@skarab/client/internal';
 import type { RedriveProgress, RedriveRequest } from '../api/redrive.ts';
 import { formerTopics, isIncomplete, lacksCopy, originalHeaders, originOf, reasonOf } from '../core/dead-letter.ts';
 import { stateOwnerOf } from '../core/internal-topics.ts';
@@ -102,7 +101,7 @@ export class Redrive {
       await sender.send(end < 0 ? letters : letters.slice(0, end), scanner.signal);
       if (end < 0) continue;
       const { record } = letters[end]!;
-      const text = `The record at offset ${record.offset} of ${nameOf(record)} and its target were not confirmed.`;
+      const text = `The record at offset ${record.offset} of ${partitionName(record)} and its target were not confirmed.`;
       throw new ConsoleError(409, text, 'Open the preview again, and confirm its targets.');
     }
     // A commit becomes visible a moment after its response. Wait for that, so that the next preview is up to date.

@@ -1,7 +1,7 @@
 /** The routes for brokers and their disks, the quorum, and tiered storage. */
 
+import { partitionName } from '@skarab/base';
 import type { ConfigEntry, LogDir } from '@skarab/client';
-import { nameOf } from '@skarab/client/internal';
 import type { Route } from '@skarab/http';
 import type { BrokerRow, Brokers, Disk, Quorum, QuorumMember, TieredTopic } from '../api/cluster.ts';
 import type { Config, Page } from '../api/common.ts';
@@ -75,7 +75,7 @@ async function describeTieredTopics(view: ClusterView, names: readonly string[])
   ]);
 
   const rowOf = (topic: (typeof topics)[number]): TieredTopic => {
-    const partitions = topic.partitions.map(({ partition }) => nameOf({ topic: topic.name, partition }));
+    const partitions = topic.partitions.map(({ partition }) => partitionName({ topic: topic.name, partition }));
     const between = (from: typeof starts, to: typeof starts): number | undefined =>
       sumOf(partitions.map((name) => (from.has(name) && to.has(name) ? to.get(name)! - from.get(name)! : undefined)));
     return {

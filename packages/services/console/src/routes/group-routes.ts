@@ -1,7 +1,7 @@
 /** The routes for classic, consumer, share and streams groups: their members, lag and offset resets. */
 
+import { partitionName } from '@skarab/base';
 import type { GroupListing, OffsetSpec, TopicPartition } from '@skarab/client';
-import { nameOf } from '@skarab/client/internal';
 import type { Route } from '@skarab/http';
 import { COUNT, integer, maybe, object, orDigits, type QueryOf } from '@skarab/http/api';
 import * as v from 'valibot';
@@ -90,7 +90,7 @@ function offsetsOf(facts: GroupFacts, track: GroupTrack, history: OffsetHistory)
   const rows = new Map<string, GroupOffset>();
   const blank = { offset: undefined, endOffset: undefined, lag: undefined, lagMs: undefined, stuckMs: undefined };
   const add = ({ topic, partition }: TopicPartition, fields: Partial<GroupOffset>): void => {
-    const name = nameOf({ topic, partition });
+    const name = partitionName({ topic, partition });
     rows.set(name, { topic, partition, ...blank, isLate: false, memberId: undefined, ...rows.get(name), ...fields });
   };
 
@@ -153,12 +153,12 @@ async function requirePreviewed(view: ClusterView, group: GroupListing, rows: re
   for (const { topic, topicId } of previewed)
     if (topicId !== undefined && topics.get(topic)?.topicId !== topicId) await view.requireSameTopic(topic, topicId);
 
-  const current = new Map((await commitsOf(view, group)).map((commit) => [nameOf(commit), commit.offset]));
-  const moved = previewed.find((row) => current.get(nameOf(row)) !== row.from);
+  const current = new Map((await commitsOf(view, group)).map((commit) => [partitionName(commit), commit.offset]));
+  const moved = previewed.find((row) => current.get(partitionName(row)) !== row.from);
   if (moved !== undefined)
     throw new ConsoleError(
       409,
-      `The group's offset in ${nameOf(moved)} has changed since the preview, so nothing was reset.`,
+      `The group's offset in ${partitionName(moved)} has changed since the preview, so nothing was reset.`,
       'Open the dialog again.',
     );
 }
@@ -172,7 +172,7 @@ async function preview(
     throw new ConsoleError(400, `A reset by ${to} needs a value.`);
 
   const positions = await commitsOf(view, await findGroup(context));
-  const current = new Map(positions.map((position) => [nameOf(position), position.offset]));
+  const current = new Map(positions.map((position) => [partitionName(position), position.offset]));
   const topics =
     topic === undefined
       ? await view.describe(positions.map((one) => one.topic))
@@ -181,10 +181,11 @@ async function preview(
   const chosen = topics
     .flatMap(({ name, partitions }) => partitions.map((one) => ({ topic: name, partition: one.partition })))
     .filter(
-      (place) => place.partition === (partition ?? place.partition) && (to !== 'shift' || current.has(nameOf(place))),
+      (place) =>
+        place.partition === (partition ?? place.partition) && (to !== 'shift' || current.has(partitionName(place))),
     );
-  const online = new Set(onlinePartitions(topics).map(nameOf));
-  const places = chosen.filter((place) => online.has(nameOf(place)));
+  const online = new Set(onlinePartitions(topics).map(partitionName));
+  const places = chosen.filter((place) => online.has(partitionName(place)));
   const listed = async (spec: OffsetSpec) =>
     (await view.admin.listOffsets(places.map((place) => ({ ...place, at: spec })))).map(({ offset }) => offset);
 
@@ -195,13 +196,18 @@ async function preview(
   ]);
   const ids = new Map(topics.map(({ name, topicId }) => [name, topicId]));
   const rows = places.map((place, index) => {
-    const [from, start, end, time = -1] = [current.get(nameOf(place)), starts[index]!, ends[index]!, times[index]];
+    const [from, start, end, time = -1] = [
+      current.get(partitionName(place)),
+      starts[index]!,
+      ends[index]!,
+      times[index],
+    ];
     const wanted = { earliest: start, latest: end, time: time < 0 ? end : time, offset: at!, shift: from! + at! }[to];
     const clamp = (offset: number): number => Math.min(end, Math.max(start, offset));
     const clampedFrom = from === undefined || clamp(from) === from ? undefined : clamp(from);
     return { ...place, topicId: ids.get(place.topic), from, clampedFrom, to: clamp(wanted) };
   });
-  return { rows, offline: chosen.map(nameOf).filter((name) => !online.has(name)) };
+  return { rows, offline: chosen.map(partitionName).filter((name) => !online.has(name)) };
 }
 
 /** The audit log gets the former offsets, from which a reset can restore them. */

@@ -3,9 +3,8 @@
  * column by which it is sorted.
  */
 
-import { type Uuid, ZERO_UUID } from '@skarab/base';
+import { partitionName, type Uuid, ZERO_UUID } from '@skarab/base';
 import type { ConfigEntry, TopicDescription } from '@skarab/client';
-import { nameOf } from '@skarab/client/internal';
 import type { Route } from '@skarab/http';
 import { integer, mapOf, maybe, object } from '@skarab/http/api';
 import * as v from 'valibot';
@@ -58,7 +57,7 @@ async function measure(
   ]);
   return ({ name: topic, partitions }: TopicDescription): PartitionRow[] =>
     partitions.map(({ partition, leader, replicas, inSyncReplicas }) => {
-      const name = nameOf({ topic, partition });
+      const name = partitionName({ topic, partition });
       const offsets = { startOffset: starts.get(name), endOffset: ends.get(name), localStartOffset: locals.get(name) };
       const addingReplicas = moves?.get(name) ?? [];
       return { partition, leader, replicas, inSyncReplicas, addingReplicas, ...offsets, size: sizes.get(name) };

@@ -1,6 +1,7 @@
 /** The embedded formats of the REST Proxy, which determine how record keys and values appear in JSON. */
 
 import { Buffer } from 'node:buffer';
+import { messageOf } from '@skarab/base';
 import { JsonCodec, parseExactJson, type RegisteredSchema, type SchemaRegistry } from '@skarab/serde';
 import { BASE64_TEXT } from '../records/record-schemas.ts';
 import { RestError } from '../requests/rest-error.ts';
@@ -58,7 +59,7 @@ export class RecordFormats {
       try {
         return write(value);
       } catch (error) {
-        throw new RestError(400, `Bad Request: ${(error as Error).message}`);
+        throw new RestError(400, `Bad Request: ${messageOf(error)}`);
       }
     };
   }

@@ -3,7 +3,7 @@
  * configuration.
  */
 import { readFileSync } from 'node:fs';
-import { ConfigError } from '@skarab/base';
+import { ConfigError, messageOf } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { readSettings, type SettingsOf } from '@skarab/config/settings';
 import { completeEnvironment, type HttpEnvironment, parseClientTls } from '@skarab/http';
@@ -99,7 +99,7 @@ function webhooksText(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {
-    throw new ConfigError(gatewaySettings.webhooksFile.kafkaName, path, `cannot be read: ${(error as Error).message}`);
+    throw new ConfigError(gatewaySettings.webhooksFile.kafkaName, path, `cannot be read: ${messageOf(error)}`);
   }
 }
 

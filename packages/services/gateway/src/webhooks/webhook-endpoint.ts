@@ -1,6 +1,7 @@
 /**
  * The URL that receives the records of an outgoing webhook.
  */
+import { messageOf } from '@skarab/base';
 import { HttpClient } from '@skarab/http-client';
 
 /** The result of one attempt to deliver a message. */
@@ -47,7 +48,7 @@ export class WebhookEndpoint {
       const retryAfterMs = seconds > 0 ? 1000 * seconds : undefined;
       return { isDelivered: false, reason: `the status is ${status}`, isRejected, retryAfterMs };
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       return { isDelivered: false, reason, isRejected: false, retryAfterMs: undefined };
     }
   }

@@ -7,7 +7,7 @@
  * ```
  */
 import { readFileSync } from 'node:fs';
-import { ConfigError } from '@skarab/base';
+import { ConfigError, messageOf } from '@skarab/base';
 import type { OptionsOf, SettingTable } from '@skarab/config/settings';
 import { incomingSettings, outgoingSettings } from './webhook-settings.ts';
 
@@ -41,7 +41,7 @@ export function parseWebhooks(text: string, env: Readonly<Record<string, string 
     root = JSON.parse(text);
   } catch (error) {
     // Report only the position, because the parser's message may quote the text and its secrets.
-    const [place = ''] = / \(line \d+ column \d+\)$/.exec((error as Error).message) ?? [];
+    const [place = ''] = / \(line \d+ column \d+\)$/.exec(messageOf(error)) ?? [];
     throw invalid('webhooks', `is not valid JSON${place}`);
   }
   const { incoming = {}, outgoing = {}, ...others } = requireObject('webhooks', root);
@@ -83,7 +83,7 @@ function resolveSecret(path: string, value: unknown, env: Readonly<Record<string
   try {
     return readFileSync(file, 'utf8').trim();
   } catch (error) {
-    throw invalid(path, `cannot be read: ${(error as Error).message}`);
+    throw invalid(path, `cannot be read: ${messageOf(error)}`);
   }
 }
 

@@ -1,6 +1,7 @@
 /**
  * The KafkaRebalance controller: computes a proposal with the built-in rebalancer, and executes it once it is approved.
  */
+import { messageOf } from '@skarab/base';
 import type { ExecutionStatus } from '@skarab/rebalancer/engine';
 import { KAFKA } from '../core/cluster/resources.ts';
 import { InvalidResourceError, type Notice, notReady } from '../core/conditions.ts';
@@ -47,7 +48,7 @@ export const rebalanceController: Controller<RebalanceResource> = {
       const state = stateOf(resource);
       if (state === undefined || state === 'PendingProposal' || error instanceof InvalidResourceError) throw error;
       if (state !== 'Rebalancing' || hasStatus(error, 409)) return { requeueAfterMs: CHECK_MS };
-      return { ...inState(state, { reason: 'Retrying', message: (error as Error).message }), requeueAfterMs: RETRY_MS };
+      return { ...inState(state, { reason: 'Retrying', message: messageOf(error) }), requeueAfterMs: RETRY_MS };
     }
   },
   maintain: (resource, context) => FINALIZER.dropIfOrphan(KAFKA, resource, context),

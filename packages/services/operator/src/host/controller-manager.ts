@@ -1,7 +1,7 @@
 /**
  * Watches the kinds that the controllers need, and queues a resource for reconciliation whenever a change concerns it.
  */
-import { backoffMs, type Random, sleep } from '@skarab/base';
+import { backoffMs, messageOf, type Random, sleep } from '@skarab/base';
 import { KAFKA } from '../core/cluster/resources.ts';
 import type { Notice } from '../core/conditions.ts';
 import { FieldValidator } from '../core/field-support.ts';
@@ -227,7 +227,7 @@ export class ControllerManager {
       // Check the resource again later, because this operator takes it over if Strimzi is uninstalled.
       return { requeueAfterMs: resource && BACKOFF.maxMs, hasFailed: false };
     } catch (error) {
-      context.logger.warn({ kind: controller.kind.kind, name, error: (error as Error).message }, 'Cleanup failed');
+      context.logger.warn({ kind: controller.kind.kind, name, error: messageOf(error) }, 'Cleanup failed');
       return { requeueAfterMs: undefined, hasFailed: true };
     }
   }

@@ -2,7 +2,7 @@
  * An informer: an in-memory cache of the objects of one kind. It is filled by a list request, and kept current by a
  * watch.
  */
-import { backoffMs, type Clock, type Logger, sleep } from '@skarab/base';
+import { backoffMs, type Clock, type Logger, messageOf, sleep } from '@skarab/base';
 import type { Kind, KubeObject } from '../core/objects.ts';
 import { hasStatus, type KubernetesApi, type Selection, WATCH_SECONDS, type WatchEvent } from './kubernetes-api.ts';
 
@@ -96,7 +96,7 @@ export class Informer {
         if (hasStatus(error, 410) || hasStatus(error, 404) || hasStatus(error, 504)) this.#version = undefined;
         else if (!signal.aborted) {
           this.isFailing = true;
-          logger.warn({ ...this.#selection, error: (error as Error).message }, `Cannot watch ${this.kind.plural}`);
+          logger.warn({ ...this.#selection, error: messageOf(error) }, `Cannot watch ${this.kind.plural}`);
         }
       }
       // A watch that ends early counts as a failure, even without an error. Otherwise, the loop would spin instead of

@@ -1,6 +1,6 @@
 /** Reads the file that `capacity.config.file` names. */
 import { readFileSync } from 'node:fs';
-import { ConfigError } from '@skarab/base';
+import { ConfigError, messageOf } from '@skarab/base';
 import { type Capacities, parseCapacities } from '../core/cluster/capacities.ts';
 
 /**
@@ -14,7 +14,7 @@ export function readCapacityFile(path: string): Capacities | undefined {
   try {
     json = readFileSync(path, 'utf8');
   } catch (error) {
-    throw new ConfigError('capacity.config.file', path, `the file cannot be read: ${(error as Error).message}`);
+    throw new ConfigError('capacity.config.file', path, `the file cannot be read: ${messageOf(error)}`);
   }
   return parseCapacities(json, path);
 }

@@ -16,7 +16,7 @@
  *
  * People stop an execution when the cluster suffers. So a stop cancels the moves without writing to the state topic.
  */
-import { getOrInsert, KafkaError, sleep } from '@skarab/base';
+import { getOrInsert, KafkaError, partitionName, sleep } from '@skarab/base';
 import { deriveRates } from '../core/cluster/rates.ts';
 import { type ClusterSnapshot, isSameList } from '../core/cluster/snapshot.ts';
 import { type ForeignRates, NO_FOREIGN_RATES } from '../core/execution/bandwidth.ts';
@@ -24,7 +24,7 @@ import { Execution, type Progress } from '../core/execution/execution.ts';
 import { findUnmet, warnOfRemains } from '../core/execution/outcome.ts';
 import { type ExecutionStatus, hasEnded, timeLeftMs } from '../core/execution/status.ts';
 import { describeForeignRate, ThrottleRate } from '../core/execution/throttle.ts';
-import { type Move, nameOf, type Proposal } from '../core/proposal/proposal.ts';
+import type { Move, Proposal } from '../core/proposal/proposal.ts';
 import { finishInSlices } from './context.ts';
 import type { ExecutionContext } from './execution-cluster.ts';
 import { currentLimits, type ExecutionRecord, isStopRequested, requestStop, saveEnd } from './execution-records.ts';
@@ -165,7 +165,8 @@ export class Executor {
 
   async #readForeignRates(snapshot: ClusterSnapshot, moves: readonly Move[]): Promise<ForeignRates> {
     const ongoing = await this.#context.cluster.listReassignments();
-    for (const move of moves) if (isSameList(ongoing.get(nameOf(move)) ?? [], move.to)) ongoing.delete(nameOf(move));
+    for (const move of moves)
+      if (isSameList(ongoing.get(partitionName(move)) ?? [], move.to)) ongoing.delete(partitionName(move));
     return this.#throttles.readRates(snapshot, new Set(ongoing.keys()));
   }
 

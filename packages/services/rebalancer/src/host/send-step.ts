@@ -2,9 +2,9 @@
  * Sends the requests of one execution step, and reports their results to the `Execution`. A response can be lost, so
  * the next step also finds out from the cluster what has happened.
  */
-import { KafkaError } from '@skarab/base';
+import { KafkaError, partitionName } from '@skarab/base';
 import type { Execution, ExecutionStep } from '../core/execution/execution.ts';
-import { type Move, nameOf } from '../core/proposal/proposal.ts';
+import type { Move } from '../core/proposal/proposal.ts';
 import type { ExecutionCluster } from './execution-cluster.ts';
 
 /** These errors only mean that the cluster has changed since the snapshot, so they do not fail the move. */
@@ -25,7 +25,7 @@ export async function sendStep(
 ): Promise<void> {
   const accepted = (moves: readonly Move[], outcomes: ReadonlyMap<string, unknown>): Move[] =>
     moves.filter((move) => {
-      const outcome = outcomes.get(nameOf(move));
+      const outcome = outcomes.get(partitionName(move));
       if (!(outcome instanceof KafkaError)) return true;
       if (!outcome.retriable && !OUTDATED.includes(outcome.code))
         execution.onRejected(move, outcome.message.replace(/\.$/, ''));

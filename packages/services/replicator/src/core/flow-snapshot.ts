@@ -1,5 +1,5 @@
 /** What both clusters say about a flow at one moment. A field is undefined if it is not known. */
-import type { Uuid } from '@skarab/base';
+import { listed, partitionName, type Uuid } from '@skarab/base';
 import type { TopicPartition } from '@skarab/client';
 import {
   type CheckpointStore,
@@ -7,7 +7,6 @@ import {
   type FlowState,
   type Gap,
   type GroupOffsets,
-  nameOf,
   type PartitionMap,
   type TopicIds,
 } from '@skarab/connect-mirror/flow';
@@ -69,7 +68,7 @@ export const isIncomplete = ({ state }: FlowSnapshot, { target }: PartitionSnaps
 
 /** Names up to five items, and counts the others. */
 export function listSome(names: readonly string[]): string {
-  return names.slice(0, 5).join(', ') + (names.length > 5 ? ` and ${names.length - 5} more` : '');
+  return listed(names, ', ', 5);
 }
 
 /** Returns a sentence for the partitions that match, or nothing if none does. */
@@ -78,7 +77,7 @@ export function sentenceFor(
   matches: (partition: PartitionSnapshot) => boolean,
   describe: (names: string) => string,
 ): string[] {
-  const names = partitions.filter(matches).map(nameOf);
+  const names = partitions.filter(matches).map(partitionName);
   return names.length === 0 ? [] : [describe(listSome(names))];
 }
 

@@ -6,7 +6,8 @@
  * map translates it back. Both results are lower bounds, so the higher one counts. For example, a group that failed
  * over at offset 60 of 100 and has read nothing since returns to 60 by the opposite map alone.
  */
-import { type GroupOffset, type GroupOffsets, isValid, nameOf, replaces } from '@skarab/connect-mirror/flow';
+import { partitionName } from '@skarab/base';
+import { type GroupOffset, type GroupOffsets, isValid, replaces } from '@skarab/connect-mirror/flow';
 import { type FlowSnapshot, type GroupSnapshot, listSome, type PartitionSnapshot } from './flow-snapshot.ts';
 
 export interface PlannedOffset extends GroupOffset {
@@ -34,8 +35,8 @@ type Lookup = ReadonlyMap<string, PartitionSnapshot>;
 /** Returns a plan for each group that reads a replicated topic. `opposite` is the flow in the other direction. */
 export function planGroups(snapshot: FlowSnapshot, opposite: readonly PartitionSnapshot[] = []): GroupPlan[] {
   const inTarget = new Map(snapshot.targetGroups.map((group) => [group.groupId, group]));
-  const forward = new Map(snapshot.partitions.map((one) => [nameOf(one), one]));
-  const backward = new Map(opposite.map((one) => [nameOf(one.remote), one]));
+  const forward = new Map(snapshot.partitions.map((one) => [partitionName(one), one]));
+  const backward = new Map(opposite.map((one) => [partitionName(one.remote), one]));
   const plans =
     snapshot.sourceError === undefined
       ? snapshot.sourceGroups.map((group) =>
@@ -49,7 +50,8 @@ export function planGroups(snapshot: FlowSnapshot, opposite: readonly PartitionS
     .sort((a, b) => a.groupId.localeCompare(b.groupId));
 }
 
-const offsetsOf = (group: GroupSnapshot | undefined) => new Map(group?.offsets.map((one) => [nameOf(one), one.offset]));
+const offsetsOf = (group: GroupSnapshot | undefined) =>
+  new Map(group?.offsets.map((one) => [partitionName(one), one.offset]));
 
 /**
  * Translates an offset of a copy into one of its original, where the group has the offset `original`. The records that
@@ -72,12 +74,12 @@ function planFromSource(
   let [isAhead, isUntranslated, isSkipping] = [false, false, false];
 
   const offsets = committed.flatMap((one): PlannedOffset[] => {
-    const [copied, returned] = [forward.get(nameOf(one)), backward.get(nameOf(one))];
+    const [copied, returned] = [forward.get(partitionName(one)), backward.get(partitionName(one))];
     const place = copied?.remote ?? returned;
     const log = copied === undefined ? returned?.source : copied.target;
     if (place === undefined) return [];
 
-    const previous = present.get(nameOf(place)) ?? null;
+    const previous = present.get(partitionName(place)) ?? null;
     const byMap = copied?.ids && copied.map.translate(copied.ids, one.offset);
     const byOpposite = returned && translateBack(returned, one.offset, previous);
     isUntranslated ||= byMap === undefined && byOpposite === undefined && (log === undefined || log.start < log.end);
@@ -92,7 +94,7 @@ function planFromSource(
     if (copied === undefined && byOpposite === undefined) offset = Math.max(offset, Math.min(previous ?? 0, log.end));
 
     // Records that stayed behind at the last failover lie before those that came back, and the group has not read them.
-    const [from, to] = state.stranded?.[nameOf(place)] ?? [];
+    const [from, to] = state.stranded?.[partitionName(place)] ?? [];
     if (from !== undefined && previous !== to)
       offset = Math.min(offset, previous !== null && previous > from && previous < to! ? previous : from);
 
@@ -130,14 +132,14 @@ function planFromCheckpoints(
   const present = offsetsOf(inTarget);
   const logs = new Map(
     partitions.flatMap(({ remote, target }) =>
-      target ? [[nameOf(remote), { topicId: target.topicId, endOffset: target.end }] as const] : [],
+      target ? [[partitionName(remote), { topicId: target.topicId, endOffset: target.end }] as const] : [],
     ),
   );
   const valid = checkpoints.of(groupId).filter((checkpoint) => isValid(checkpoint, logs));
 
   const offsets = valid.map((checkpoint) => {
     const { topic, partition, downstreamOffset, metadata } = checkpoint;
-    const previous = present.get(nameOf(checkpoint));
+    const previous = present.get(partitionName(checkpoint));
     return {
       topic,
       partition,

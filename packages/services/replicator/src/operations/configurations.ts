@@ -1,4 +1,5 @@
 /** What a failover and a failback do with the configurations and ACLs of topics, which a flow syncs only at times. */
+import { messageOf } from '@skarab/base';
 import type { ConfigChange } from '@skarab/client';
 import { ConfigSync } from '@skarab/connect-mirror/flow';
 import { type FlowSnapshot, listSome } from '../core/flow-snapshot.ts';
@@ -36,7 +37,7 @@ export async function syncBeforeFailover(
     if (!isDryRun && context.settings['sync.topic.acls.enabled']) await sync.syncAcls();
   } catch (error) {
     context.signal.throwIfAborted();
-    notes.push(`The configurations or ACLs in ${flow.target} may be outdated: ${(error as Error).message}`);
+    notes.push(`The configurations or ACLs in ${flow.target} may be outdated: ${messageOf(error)}`);
   }
   return notes;
 }

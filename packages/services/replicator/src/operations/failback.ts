@@ -5,8 +5,8 @@
  * Then it fails that flow over, and lets the original flow continue. The tasks of both flows skip the records that the
  * other has written, so nothing is replicated twice.
  */
-import { StateError } from '@skarab/base';
-import { nameOf, type OffsetRanges, writeFlowState } from '@skarab/connect-mirror/flow';
+import { partitionName, StateError } from '@skarab/base';
+import { type OffsetRanges, writeFlowState } from '@skarab/connect-mirror/flow';
 import {
   copiedEndOf,
   type FlowSnapshot,
@@ -37,17 +37,17 @@ async function findObstacles(clients: FlowClients, forward: FlowSnapshot, back: 
     end: one.target!.stableEnd,
   }));
   const written = await findFirstRecords(clients, 'target', ranges);
-  const returned = new Map(back.partitions.map((one) => [nameOf(one), copiedEndOf(one)]));
+  const returned = new Map(back.partitions.map((one) => [partitionName(one), copiedEndOf(one)]));
   const isUnrelated = (one: PartitionSnapshot): boolean =>
     keepsName(one) &&
-    (copiedEndOf(one) ?? returned.get(nameOf(one))) === undefined &&
+    (copiedEndOf(one) ?? returned.get(partitionName(one))) === undefined &&
     [one.source, one.target].every((log) => log !== undefined && log.start < log.end);
 
   return [
     ...(clients.context.properties['transforms'] ? ['The flow has transforms, which cannot be reversed.'] : []),
     ...sentenceFor(
       copies,
-      ({ remote }) => written.get(nameOf(remote)) !== null,
+      ({ remote }) => written.get(partitionName(remote)) !== null,
       (names) =>
         `The copies of ${names} have records that the flow has not written. Those of a prefixed copy do not return.`,
     ),
@@ -61,7 +61,7 @@ async function findObstacles(clients: FlowClients, forward: FlowSnapshot, back: 
 
 /** Finds the records in the source that the flow had not replicated, and that have not come back from the target. */
 async function findStranded(clients: FlowClients, forward: FlowSnapshot, back: FlowSnapshot): Promise<OffsetRanges> {
-  const byName = new Map(back.partitions.map((one) => [nameOf(one.remote), one]));
+  const byName = new Map(back.partitions.map((one) => [partitionName(one.remote), one]));
   const runsOf = (name: string) => {
     const returned = byName.get(name);
     return returned?.ids && returned.map.runsOf(returned.ids);
@@ -79,7 +79,7 @@ async function findStranded(clients: FlowClients, forward: FlowSnapshot, back: F
       ranges.map((range) => ({ ...range, end: range.source!.stableEnd })),
     );
     ranges = ranges.flatMap((range) => {
-      const name = nameOf(range);
+      const name = partitionName(range);
       const first = firsts.get(name);
       const start =
         first === undefined ? range.start : (first?.offset ?? Math.max(range.start, range.source!.stableEnd));
@@ -103,9 +103,9 @@ function strandedNotes({ flow }: FlowClients, stranded: OffsetRanges): string[] 
 
 /** With the same names, the flow back has nothing to replicate before the end of the copy. */
 function withoutOwnCopies(back: FlowSnapshot, forward: FlowSnapshot): FlowSnapshot {
-  const ends = new Map(forward.partitions.filter(keepsName).map((one) => [nameOf(one), copiedEndOf(one) ?? 0]));
+  const ends = new Map(forward.partitions.filter(keepsName).map((one) => [partitionName(one), copiedEndOf(one) ?? 0]));
   const partitions = back.partitions.map((one) => {
-    const end = ends.get(nameOf(one)) ?? 0;
+    const end = ends.get(partitionName(one)) ?? 0;
     if (one.lag === undefined || (one.position ?? 0) >= end) return one;
     const lag = Math.min(one.lag, one.source!.end - end);
     return { ...one, position: end, lag, lagMs: lag === 0 ? 0 : one.lagMs };
@@ -190,7 +190,7 @@ export async function failback(options: OperationOptions): Promise<FailoverRepor
     report = await switchOver({ ...options, isForced: false }, { reader, opposite: forward.partitions, onRound });
   }
 
-  const lacking = forward.partitions.filter((one) => nameOf(one) in stranded || isIncomplete(forward, one));
+  const lacking = forward.partitions.filter((one) => partitionName(one) in stranded || isIncomplete(forward, one));
   const incomplete = [...new Set(lacking.flatMap(({ target }) => target?.topicId ?? []))];
   await writeFlowState(clients.context, clients.target, { phase: 'running', timestamp: clock.nowMs(), incomplete });
   return { ...report, isDone: true, notes };

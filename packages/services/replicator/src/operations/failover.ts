@@ -7,7 +7,7 @@
  *
  * All progress is in the clusters, so after an interruption the same command continues.
  */
-import { StateError, sleep } from '@skarab/base';
+import { partitionName, StateError, sleep } from '@skarab/base';
 import {
   commitGroupOffsets,
   createKafka,
@@ -16,7 +16,6 @@ import {
   type FlowState,
   FlowStateReader,
   mapTopicDefinition,
-  nameOf,
   STATE_INTERVAL_MS,
   toProduced,
   upstreamEnd,
@@ -112,7 +111,8 @@ async function stopWhenQuiet(options: OperationOptions, { reader, opposite, onRo
     const readMs = clock.monotonicMs();
     const snapshot = await reader.read();
     const { state, partitions } = snapshot;
-    const isWritten = (one: PartitionSnapshot): boolean => ends.size > 0 && ends.get(nameOf(one)) !== one.source?.end;
+    const isWritten = (one: PartitionSnapshot): boolean =>
+      ends.size > 0 && ends.get(partitionName(one)) !== one.source?.end;
     const reasons = [
       ...(await onRound(
         snapshot,
@@ -126,7 +126,7 @@ async function stopWhenQuiet(options: OperationOptions, { reader, opposite, onRo
       ),
     ];
     const waits = options.isForced ? [] : reasons;
-    ends = new Map(partitions.map((one) => [nameOf(one), one.source?.end]));
+    ends = new Map(partitions.map((one) => [partitionName(one), one.source?.end]));
     options.onWait?.(waits);
 
     const isQuiet = readMs - quietSinceMs >= QUIET_MS;
@@ -152,7 +152,7 @@ async function completeMap(clients: FlowClients, { partitions }: FlowSnapshot): 
     .filter((one) => one.lag === 0 && lastRunOf(one) !== undefined)
     .map((one) => ({ ...one, start: Math.max(upstreamEnd(lastRunOf(one)!), one.source!.start), end: one.position! }));
   const unmapped = await findFirstRecords(clients, 'source', ranges);
-  const incomplete = copied.filter((one) => lastRunOf(one) === undefined || unmapped.get(nameOf(one)));
+  const incomplete = copied.filter((one) => lastRunOf(one) === undefined || unmapped.get(partitionName(one)));
   if (incomplete.length === 0) return false;
 
   const { context } = clients;

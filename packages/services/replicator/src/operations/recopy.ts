@@ -2,8 +2,8 @@
  * Replicates topics from their start again. It stops the flow, replaces the remote topics by empty ones, and lets the
  * flow continue. The tasks see the new topic IDs, and so discard their positions and translations.
  */
-import { StateError, sleep } from '@skarab/base';
-import { downstreamEnd, hasCode, nameOf, writeFlowState } from '@skarab/connect-mirror/flow';
+import { partitionName, StateError, sleep } from '@skarab/base';
+import { downstreamEnd, hasCode, writeFlowState } from '@skarab/connect-mirror/flow';
 import {
   copiedEndOf,
   type FlowSnapshot,
@@ -50,11 +50,11 @@ async function findUnmapped(
   copies: readonly PartitionSnapshot[],
 ): Promise<Set<string>> {
   const all = copies.map((one) => unmappedRanges(one, snapshot, clients.isExactlyOnce));
-  const found = new Set(all.flatMap((ranges) => ranges.slice(MAX_RANGES).map(nameOf)));
+  const found = new Set(all.flatMap((ranges) => ranges.slice(MAX_RANGES).map(partitionName)));
   for (let index = 0; index < MAX_RANGES; index++) {
-    const next = all.flatMap((ranges) => ranges[index] ?? []).filter((range) => !found.has(nameOf(range)));
+    const next = all.flatMap((ranges) => ranges[index] ?? []).filter((range) => !found.has(partitionName(range)));
     const firsts = await findFirstRecords(clients, 'target', next);
-    for (const name of next.map(nameOf)) if (firsts.get(name) !== null) found.add(name);
+    for (const name of next.map(partitionName)) if (firsts.get(name) !== null) found.add(name);
   }
   return found;
 }
@@ -70,11 +70,13 @@ async function findLosses(
   const isOlder = ({ ids, map, source, target }: PartitionSnapshot): boolean =>
     (map.translate(ids!, source!.start) ?? source!.start) > target!.start;
   const hasLost = (one: PartitionSnapshot): boolean =>
-    snapshot.gaps.some((gap) => nameOf(gap) === nameOf(one) && /^(truncated|recreated)$/.test(gap.reason));
+    snapshot.gaps.some(
+      (gap) => partitionName(gap) === partitionName(one) && /^(truncated|recreated)$/.test(gap.reason),
+    );
 
-  const remotes = new Set(partitions.map(({ remote }) => nameOf(remote)));
+  const remotes = new Set(partitions.map(({ remote }) => partitionName(remote)));
   const readers = snapshot.targetGroups.filter(
-    ({ isActive, offsets }) => isActive && offsets.some((one) => remotes.has(nameOf(one))),
+    ({ isActive, offsets }) => isActive && offsets.some((one) => remotes.has(partitionName(one))),
   );
   return [
     ...sentenceFor(
@@ -84,7 +86,7 @@ async function findLosses(
     ),
     ...sentenceFor(
       copies,
-      ({ remote }) => unmapped.has(nameOf(remote)),
+      ({ remote }) => unmapped.has(partitionName(remote)),
       (names) => `The copies of ${names} have records that the flow may not have written.`,
     ),
     ...(readers.length > 0

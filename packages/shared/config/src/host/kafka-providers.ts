@@ -12,7 +12,7 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, normalize, sep } from 'node:path';
-import { ConfigError } from '@skarab/base';
+import { ConfigError, messageOf } from '@skarab/base';
 import { JavaPattern } from '@skarab/base/java-regex';
 import type { ConfigProvider, ConfigProviderFactory } from '../config-variables.ts';
 import { misspelledName } from '../misspelled-name.ts';
@@ -58,7 +58,7 @@ function envProvider(env: Environment, pattern = '.*'): ConfigProvider {
   try {
     allowed = new JavaPattern(pattern);
   } catch (cause) {
-    throw providerError(`Invalid allowlist.pattern '${pattern}': ${(cause as Error).message}`);
+    throw providerError(`Invalid allowlist.pattern '${pattern}': ${messageOf(cause)}`);
   }
   return {
     get: (path, key) => {

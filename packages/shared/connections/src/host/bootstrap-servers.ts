@@ -4,7 +4,7 @@
  *
  * Source: org.apache.kafka.clients.admin.internals.AdminMetadataManager, KIP-899.
  */
-import { TransportError } from '@skarab/base';
+import { messageOf, TransportError } from '@skarab/base';
 import type { Address, NodeIdentity } from '../ports.ts';
 import { type ChannelSettings, NodeChannel } from './node-channel.ts';
 
@@ -125,7 +125,7 @@ export class BootstrapServers {
       this.#needsLookUp = false;
     } catch (cause) {
       if (this.channels().length > 0) return;
-      const reason = cause instanceof Error ? cause.message : String(cause);
+      const reason = messageOf(cause);
       throw new TransportError('CONNECT', `cannot look up the bootstrap servers: ${reason}`, {
         retriable: true,
         cause,

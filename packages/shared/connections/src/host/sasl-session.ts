@@ -5,7 +5,7 @@
  * org.apache.kafka.common.security.authenticator.SaslClientAuthenticator.
  */
 import { Buffer } from 'node:buffer';
-import { type Clock, TransportError, withDeadline } from '@skarab/base';
+import { type Clock, messageOf, TransportError, withDeadline } from '@skarab/base';
 import {
   type Api,
   ApiError,
@@ -84,7 +84,7 @@ export class SaslSession {
 
     for (;;) {
       const authBytes = await exchange.respond(challenge).catch((error: unknown) => {
-        throw rejection(error instanceof Error ? error.message : String(error), error);
+        throw rejection(messageOf(error), error);
       });
       if (authBytes === undefined) break;
       const response = await this.#exchange(authBytes).catch((error: Error) => {

@@ -9,7 +9,7 @@
  * on any network where an attacker could change the body.
  */
 import { Buffer } from 'node:buffer';
-import { type Clock, checkVersionPrefix, crypto } from '@skarab/base';
+import { type Clock, checkVersionPrefix, crypto, messageOf } from '@skarab/base';
 import { formatPrincipal, type Principal, parsePrincipal } from '@skarab/security';
 import type { Caller } from '../caller.ts';
 import { HttpError } from '../http-error.ts';
@@ -49,7 +49,7 @@ export class NodeTrust {
     try {
       checkVersionPrefix('forwarded-caller', header, `the header ${HEADER}`);
     } catch (error) {
-      throw new HttpError(503, (error as Error).message);
+      throw new HttpError(503, messageOf(error));
     }
 
     const [expiryMs = '', signature = '', name = ''] = header.split('.');

@@ -2,8 +2,10 @@
  * Formats the options of a descriptor as strings such as `(acme.label).text = "x"`, whether or not the linker has
  * interpreted them.
  */
+
 import type { Message, Registry } from '@bufbuild/protobuf';
 import type { UninterpretedOption } from '@bufbuild/protobuf/wkt';
+import { messageOf } from '@skarab/base';
 import { SchemaError } from '../schema.ts';
 import { shallowCopy } from './descriptor-copy.ts';
 import {
@@ -81,7 +83,7 @@ export class OptionTexts {
     } catch (error) {
       // Report a decoding error as an invalid schema. The custom options of a serialized schema are first decoded here,
       // not when it is parsed.
-      throw new SchemaError(`Invalid option: ${(error as Error).message}`, { cause: error });
+      throw new SchemaError(`Invalid option: ${messageOf(error)}`, { cause: error });
     }
   }
 

@@ -15,7 +15,7 @@ import type {
   FileDescriptorProto,
   UninterpretedOption,
 } from '@bufbuild/protobuf/wkt';
-import { finishNow, type Steps } from '@skarab/base';
+import { finishNow, messageOf, type Steps } from '@skarab/base';
 import { SchemaError } from '../schema.ts';
 import { deepCopy, shallowCopy } from './descriptor-copy.ts';
 import { withJsonNames } from './json-names.ts';
@@ -78,7 +78,7 @@ function asSchemaError(create: () => FileRegistry): FileRegistry {
   try {
     return create();
   } catch (error) {
-    throw new SchemaError(`Invalid schema: ${(error as Error).message}`, { cause: error });
+    throw new SchemaError(`Invalid schema: ${messageOf(error)}`, { cause: error });
   }
 }
 

@@ -2,7 +2,7 @@
  * The parsed content of a file that operators edit while the process runs. Changes apply within a second.
  */
 import { readFileSync } from 'node:fs';
-import { type Clock, ConfigError, type Logger } from '@skarab/base';
+import { type Clock, ConfigError, type Logger, messageOf } from '@skarab/base';
 import { stateOfFile } from '../tls/store-files.ts';
 
 interface ReloadedFileOptions<Content> {
@@ -56,7 +56,7 @@ export class ReloadedFile<Content> {
     try {
       text = readFileSync(path, 'utf8');
     } catch (error) {
-      throw new ConfigError(option, path, `the file cannot be read: ${(error as Error).message}`);
+      throw new ConfigError(option, path, `the file cannot be read: ${messageOf(error)}`);
     }
     return parse(text);
   }

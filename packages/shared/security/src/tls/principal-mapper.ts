@@ -5,7 +5,7 @@
  * Source: org.apache.kafka.common.security.ssl.SslPrincipalMapper, KIP-371.
  */
 
-import { ConfigError } from '@skarab/base';
+import { ConfigError, messageOf } from '@skarab/base';
 import { JavaPattern } from '@skarab/base/java-regex';
 
 /** Maps a certificate's subject to a principal name. Returns undefined if no rule applies. */
@@ -79,7 +79,7 @@ function compile(source: string): JavaPattern {
   try {
     return new JavaPattern(source);
   } catch (error) {
-    throw new ConfigError(OPTION, source, `not a valid pattern: ${(error as Error).message}`);
+    throw new ConfigError(OPTION, source, `not a valid pattern: ${messageOf(error)}`);
   }
 }
 

@@ -4,7 +4,7 @@
  */
 import type { Buffer } from 'node:buffer';
 import type { X509Certificate } from 'node:crypto';
-import { ConfigError, getOrInsert } from '@skarab/base';
+import { ConfigError, getOrInsert, messageOf } from '@skarab/base';
 import type { BrokerConfigValues } from '@skarab/config';
 import { type CertificateStore, type KeyEntry, trustedCertificates } from './certificate-store.ts';
 import { certificatesIn, privateKeysIn } from './pem.ts';
@@ -166,7 +166,7 @@ function withDecryptedKeys({ keys, trusted }: CertificateStore): CertificateStor
 }
 
 function reasonOf(option: Option, error: unknown): string {
-  if (!(error instanceof StorePasswordError)) return `it is damaged or in another format (${(error as Error).message})`;
+  if (!(error instanceof StorePasswordError)) return `it is damaged or in another format (${messageOf(error)})`;
   return option === 'ssl.keystore'
     ? 'ssl.keystore.password or ssl.key.password is wrong'
     : 'ssl.truststore.password is wrong or missing';
@@ -176,7 +176,7 @@ function readBytes(option: Option, type: string, path: string, readFile: FileRea
   try {
     return readFile(path);
   } catch (error) {
-    throw loadFault(option, type, path, (error as Error).message);
+    throw loadFault(option, type, path, messageOf(error));
   }
 }
 

@@ -1,4 +1,4 @@
-import { CorruptDataError, StorageError, stackOf } from '@skarab/base';
+import { CorruptDataError, messageOf, StorageError, stackOf } from '@skarab/base';
 
 /** Carries errors between threads. A structured clone would lose their classes and properties. */
 export interface ErrorCodec<Encoded = unknown> {
@@ -18,7 +18,7 @@ type EncodedError = { readonly message: string } & (
  */
 export const defaultErrorCodec: ErrorCodec<EncodedError> = {
   encode(error) {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = messageOf(error);
     if (error instanceof StorageError) return { kind: 'storage', message, path: error.path, errno: error.errno };
     if (error instanceof CorruptDataError)
       return { kind: 'corrupt', message, file: error.file, position: error.position };

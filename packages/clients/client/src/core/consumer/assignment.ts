@@ -1,18 +1,6 @@
 /** The partitions that this consumer reads. Partitions that have records are served round-robin. */
-import { StateError } from '@skarab/base';
+import { partitionName, StateError, type TopicPartition } from '@skarab/base';
 import type { AssignedPartition, Delivery } from './assigned-partition.ts';
-
-/** Identifies a partition by its topic and its number, which starts at 0. */
-export interface TopicPartition {
-  /** The name of the topic. */
-  readonly topic: string;
-  /** The number of the partition within its topic, which starts at 0. */
-  readonly partition: number;
-}
-
-export function nameOf({ topic, partition }: TopicPartition): string {
-  return `${topic}-${partition}`;
-}
 
 export class Assignment {
   readonly #partitions = new Map<string, AssignedPartition>();
@@ -29,7 +17,7 @@ export class Assignment {
   }
 
   get(partition: TopicPartition): AssignedPartition | undefined {
-    return this.#partitions.get(nameOf(partition));
+    return this.#partitions.get(partitionName(partition));
   }
 
   /**
@@ -39,7 +27,7 @@ export class Assignment {
    */
   require(partition: TopicPartition): AssignedPartition {
     const found = this.get(partition);
-    if (found === undefined) throw new StateError(`${nameOf(partition)} is not assigned to this consumer`);
+    if (found === undefined) throw new StateError(`${partitionName(partition)} is not assigned to this consumer`);
     return found;
   }
 
@@ -48,11 +36,11 @@ export class Assignment {
   }
 
   add(partition: AssignedPartition): void {
-    this.#partitions.set(nameOf(partition), partition);
+    this.#partitions.set(partitionName(partition), partition);
   }
 
   remove(partition: AssignedPartition): void {
-    this.#partitions.delete(nameOf(partition));
+    this.#partitions.delete(partitionName(partition));
     this.#ready.delete(partition);
     partition.delivery = undefined;
     partition.lifetime.end();

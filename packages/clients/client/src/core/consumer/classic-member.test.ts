@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ExponentialBackoff, seededRandom } from '@skarab/base';
+import { ExponentialBackoff, partitionName, seededRandom } from '@skarab/base';
 import type { MemberCall } from '@skarab/connections';
 import {
   ErrorCode,
@@ -17,7 +17,6 @@ import {
   type SyncGroupRequest,
 } from '@skarab/protocol';
 import type { Assignor } from '../../settings/consumer-settings.ts';
-import { nameOf } from './assignment.ts';
 import { ClassicMember } from './classic-member.ts';
 import { decodeSubscription } from './embedded-protocol.ts';
 
@@ -57,7 +56,7 @@ class Scene {
   }
 
   get owned(): string {
-    return this.member.rebalance?.partitions.map(nameOf).join(' ') ?? 'unchanged';
+    return this.member.rebalance?.partitions.map(partitionName).join(' ') ?? 'unchanged';
   }
 
   finish(hasRevoked: boolean): void {

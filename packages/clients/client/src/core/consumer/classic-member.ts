@@ -9,7 +9,7 @@
  * Source: org.apache.kafka.clients.consumer.internals.ConsumerCoordinator; KIP-429.
  */
 
-import type { KafkaError } from '@skarab/base';
+import type { KafkaError, TopicPartition } from '@skarab/base';
 import type { Call, MemberCall, MemberStep } from '@skarab/connections';
 import { ClassicMembership, type GroupProtocol } from '@skarab/connections/classic-membership';
 import {
@@ -24,7 +24,6 @@ import {
 } from '@skarab/protocol';
 import { type ClientError, clientError } from '../../client-error.ts';
 import type { Assignor } from '../../settings/consumer-settings.ts';
-import type { TopicPartition } from './assignment.ts';
 import { assignCooperatively } from './assignors/cooperative-sticky.ts';
 import type { CustomAssignor, PartitionAssignor } from './assignors/partition-assignor.ts';
 import { assignRanges } from './assignors/range.ts';

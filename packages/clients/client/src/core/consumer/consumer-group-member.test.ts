@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ExponentialBackoff, seededRandom, type Uuid } from '@skarab/base';
+import { ExponentialBackoff, partitionName, seededRandom, type Uuid } from '@skarab/base';
 import type { MemberCall } from '@skarab/connections';
 import {
   type ConsumerGroupHeartbeatRequest,
@@ -12,7 +12,6 @@ import {
   newMetadataResponse,
   newMetadataResponseTopic,
 } from '@skarab/protocol';
-import { nameOf } from './assignment.ts';
 import { ConsumerGroupMember } from './consumer-group-member.ts';
 import { expressionOf } from './group-member.ts';
 
@@ -68,7 +67,7 @@ class Scene {
 
   /** The partitions of the rebalance that the consumer must carry out. */
   get wanted(): string[] | undefined {
-    return this.member.rebalance?.partitions.map(nameOf);
+    return this.member.rebalance?.partitions.map(partitionName);
   }
 
   finish(): void {

@@ -8,7 +8,14 @@
  * Source: KIP-848, org.apache.kafka.clients.consumer.internals.ConsumerMembershipManager.
  */
 
-import { type KafkaError, randomUuid, TransportError, type Uuid } from '@skarab/base';
+import {
+  type KafkaError,
+  partitionKeyOf,
+  randomUuid,
+  type TopicPartition,
+  TransportError,
+  type Uuid,
+} from '@skarab/base';
 import { type Call, isCoordinatorGone, type MemberCall, type MemberStep } from '@skarab/connections';
 import {
   ApiError,
@@ -19,7 +26,6 @@ import {
   newConsumerGroupHeartbeatRequest,
 } from '@skarab/protocol';
 import { type ClientError, clientError } from '../../client-error.ts';
-import type { TopicPartition } from './assignment.ts';
 import {
   expressionOf,
   type GroupMember,
@@ -260,16 +266,13 @@ export class ConsumerGroupMember implements GroupMember {
       const topic = this.#topicNames.of(topicId);
       if (topic !== undefined) for (const partition of indexes) partitions.push({ topic, topicId, partition });
     }
-    const owned = new Set(this.#owned.map(idOf));
-    const isSame = partitions.length === owned.size && partitions.every((partition) => owned.has(idOf(partition)));
+    const owned = new Set(this.#owned.map(partitionKeyOf));
+    const isSame =
+      partitions.length === owned.size && partitions.every((partition) => owned.has(partitionKeyOf(partition)));
     const isFirst = !this.#isAssigned && this.#target.length === 0;
     if (isSame && !isFirst) return;
     this.rebalance = { partitions, isLost: false };
   }
-}
-
-function idOf({ topicId, partition }: OwnedPartition): string {
-  return `${topicId} ${partition}`;
 }
 
 function topicPartitionsOf(owned: readonly OwnedPartition[]): Target {

@@ -1,5 +1,6 @@
 /** The record that consumers hand to applications. */
 import { Buffer } from 'node:buffer';
+import { messageOf } from '@skarab/base';
 import { type RecordPositions, readHeadersAt, type TimestampType } from '@skarab/records';
 import { ClientError } from '../../client-error.ts';
 import type { Deserializer, SerdeContext } from '../../serde/serde.ts';
@@ -192,7 +193,7 @@ export class ConsumerRecord<Key = Buffer, Value = Buffer> {
     } catch (error) {
       const { topic, partition, offset } = this;
       const field = context.isKey ? 'key' : 'value';
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       const text = `cannot read the ${field} of ${topic}-${partition} at offset ${offset}: ${reason}`;
       throw new ClientError('DESERIALIZATION', text, { cause: error });
     }

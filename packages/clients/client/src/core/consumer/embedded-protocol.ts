@@ -6,6 +6,7 @@
  * CorruptDataError.
  * Source: org.apache.kafka.clients.consumer.internals.ConsumerProtocol.
  */
+import type { TopicPartition } from '@skarab/base';
 import {
   decodeConsumerProtocolAssignment,
   decodeConsumerProtocolSubscription,
@@ -16,7 +17,6 @@ import {
   Reader,
   Writer,
 } from '@skarab/protocol';
-import type { TopicPartition } from './assignment.ts';
 import type { MemberSubscription } from './assignors/partition-assignor.ts';
 
 const VERSION = 3;

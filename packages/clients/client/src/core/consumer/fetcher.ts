@@ -24,7 +24,7 @@
  *
  * Source: org.apache.kafka.clients.consumer.internals.AbstractFetch, KIP-227, KIP-320, KIP-392.
  */
-import { ExponentialBackoff, type KafkaError, type Random, type Uuid, ZERO_UUID } from '@skarab/base';
+import { ExponentialBackoff, type KafkaError, partitionName, type Random, type Uuid, ZERO_UUID } from '@skarab/base';
 import {
   type BrokerCall,
   type ClusterMetadata,
@@ -44,7 +44,7 @@ import {
 } from '@skarab/protocol';
 import { type ClientError, clientError } from '../../client-error.ts';
 import type { AssignedPartition } from './assigned-partition.ts';
-import { type Assignment, nameOf } from './assignment.ts';
+import type { Assignment } from './assignment.ts';
 import { FetchedRecords, type Position } from './fetched-records.ts';
 import { isReplaced, type LastRecord } from './last-record.ts';
 
@@ -222,7 +222,7 @@ export class Fetcher {
     for (const one of ready) {
       const { topic, partition } = one.partition;
       const { leaderEpoch: currentLeaderEpoch, topicId } = one.leader;
-      wanted.set(nameOf(one.partition), {
+      wanted.set(partitionName(one.partition), {
         topic,
         topicId,
         partition,
@@ -428,7 +428,7 @@ export class Fetcher {
   }
 
   #fail(partition: AssignedPartition, error: unknown): void {
-    this.#events.onError(partition, clientError(`cannot read ${nameOf(partition)}`, error));
+    this.#events.onError(partition, clientError(`cannot read ${partitionName(partition)}`, error));
   }
 }
 

@@ -5,11 +5,10 @@
  * also carries out each `rebalance`, and then calls `onRebalanced`.
  */
 
-import type { Random } from '@skarab/base';
+import type { Random, TopicPartition } from '@skarab/base';
 import type { MemberCall, MemberStep } from '@skarab/connections';
 import type { MembershipPorts } from '@skarab/connections/classic-membership';
 import type { ClientError } from '../../client-error.ts';
-import type { TopicPartition } from './assignment.ts';
 import type { Topics } from './topic-selection.ts';
 
 /** The fields that identify a member in its commits, so that the coordinator can reject commits of former members. */

@@ -4,7 +4,7 @@
  *
  * This class does no I/O, and gets the time as an argument.
  */
-import type { TopicPartition } from './assignment.ts';
+import type { TopicPartition } from '@skarab/base';
 
 /** A report that a consumer has made no progress for `forMs` milliseconds. */
 export interface Stall {

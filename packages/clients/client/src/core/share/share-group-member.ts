@@ -5,7 +5,7 @@
  * Source: KIP-932, org.apache.kafka.clients.consumer.internals.ShareMembershipManager.
  */
 
-import { type KafkaError, randomUuid } from '@skarab/base';
+import { type KafkaError, randomUuid, type TopicPartition } from '@skarab/base';
 import { type Call, isCoordinatorGone, type MemberCall, type MemberStep } from '@skarab/connections';
 import {
   ApiError,
@@ -16,7 +16,6 @@ import {
   shareGroupHeartbeatApi,
 } from '@skarab/protocol';
 import { type ClientError, clientError } from '../../client-error.ts';
-import type { TopicPartition } from '../consumer/assignment.ts';
 import type { MemberPorts } from '../consumer/group-member.ts';
 import { TopicNames } from '../consumer/topic-names.ts';
 

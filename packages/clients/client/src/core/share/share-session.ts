@@ -7,7 +7,14 @@
  * This class does no I/O, and gets the time as an argument.
  * Source: KIP-932, org.apache.kafka.clients.consumer.internals.ShareSessionHandler, ShareConsumeRequestManager.
  */
-import { type ExponentialBackoff, getOrInsert, type KafkaError, type Uuid } from '@skarab/base';
+import {
+  type ExponentialBackoff,
+  getOrInsert,
+  type KafkaError,
+  partitionName,
+  type TopicPartition,
+  type Uuid,
+} from '@skarab/base';
 import type { BrokerCall, ClusterMetadata, PartitionLeader } from '@skarab/connections';
 import {
   ApiError,
@@ -24,7 +31,6 @@ import {
   shareFetchApi,
   withVersions,
 } from '@skarab/protocol';
-import { nameOf, type TopicPartition } from '../consumer/assignment.ts';
 import type { RecordSource } from '../consumer/consumer-record.ts';
 import { acknowledgementBatches } from './acknowledgements.ts';
 import { acquiredRecords } from './acquired-records.ts';
@@ -94,14 +100,14 @@ export class ShareSession {
   #isBusy = false;
   #failures = 0;
   #retryAtMs = 0;
-  /** Partitions that the broker fetches for this session, by `nameOf`. */
+  /** Partitions that the broker fetches for this session, by `partitionName`. */
   #fetched: ReadonlyMap<string, SharedPartition> = new Map();
   /**
    * All partitions that were fetched since the session started. Only records from these partitions can be acknowledged.
    */
   readonly #known = new Map<string, SharedPartition>();
   readonly #topics = new Map<Uuid, string>();
-  /** Acknowledgements that were not sent yet, by `nameOf`. */
+  /** Acknowledgements that were not sent yet, by `partitionName`. */
   readonly #pending = new Map<string, Types>();
   #canRenew = true;
   /** How long acquired records stay locked. */
@@ -142,7 +148,7 @@ export class ShareSession {
    * reset.
    */
   acknowledge(record: AnyShareRecord, type: AcknowledgeType): void {
-    const name = nameOf(record);
+    const name = partitionName(record);
     if (this.#known.has(name)) this.#typesOf(name).set(record.offset, type);
   }
 
@@ -155,19 +161,19 @@ export class ShareSession {
   fetch(partitions: readonly SharedPartition[], limit: AcquireLimit): BrokerCall {
     const { groupId, memberId, fetchMinBytes: minBytes, fetchMaxBytes: maxBytes } = this.#settings;
     const { maxRecords, maxWaitMs, isStrict } = limit;
-    const wanted = new Map(partitions.map((partition) => [nameOf(partition.source), partition]));
+    const wanted = new Map(partitions.map((partition) => [partitionName(partition.source), partition]));
     if ([...this.#pending.keys()].some((name) => !wanted.has(name))) {
       const acknowledgement = this.flush([]);
       if (acknowledgement !== undefined) return acknowledgement;
     }
 
     for (const { source, leader } of partitions) this.#topics.set(leader.topicId, source.topic);
-    const forgotten = [...this.#fetched.values()].filter((partition) => !wanted.has(nameOf(partition.source)));
+    const forgotten = [...this.#fetched.values()].filter((partition) => !wanted.has(partitionName(partition.source)));
     const sent = this.#takePending();
     const topics = byTopic([...wanted.values()], (partition) =>
       newShareFetchRequestFetchPartition({
         partitionIndex: partition.source.partition,
-        acknowledgementBatches: acknowledgementBatches(sent.get(nameOf(partition.source)) ?? new Map()),
+        acknowledgementBatches: acknowledgementBatches(sent.get(partitionName(partition.source)) ?? new Map()),
       }),
     );
 
@@ -215,7 +221,7 @@ export class ShareSession {
 
     const isRenewal = this.#canRenew && renewed.length > 0;
     const { groupId, memberId } = this.#settings;
-    const partitions = [...this.#known.values()].filter((partition) => sent.has(nameOf(partition.source)));
+    const partitions = [...this.#known.values()].filter((partition) => sent.has(partitionName(partition.source)));
 
     const request = newShareAcknowledgeRequest({
       groupId,
@@ -224,7 +230,7 @@ export class ShareSession {
       isRenewAck: isRenewal,
       topics: byTopic(partitions, (partition) => ({
         partitionIndex: partition.source.partition,
-        acknowledgementBatches: acknowledgementBatches(sent.get(nameOf(partition.source))!),
+        acknowledgementBatches: acknowledgementBatches(sent.get(partitionName(partition.source))!),
       })),
     });
     this.#isBusy = true;
@@ -257,7 +263,7 @@ export class ShareSession {
   }
 
   #nameOf(topicId: Uuid, partition: number): string {
-    return nameOf({ topic: this.#topics.get(topicId) ?? '', partition });
+    return partitionName({ topic: this.#topics.get(topicId) ?? '', partition });
   }
 
   #onFetched(response: ShareFetchResponse, sent: ReadonlyMap<string, Types>, nowMs: number): void {
@@ -291,7 +297,7 @@ export class ShareSession {
       return;
     }
     const { records, others } = acquiredRecords(source, data, this.#settings.checkCrcs);
-    const types = this.#typesOf(nameOf(source));
+    const types = this.#typesOf(partitionName(source));
     for (const [offset, type] of others) types.set(offset, type);
     if (records.length > 0) this.#events.onRecords(records);
   }

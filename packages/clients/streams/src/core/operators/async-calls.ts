@@ -2,7 +2,8 @@
  * The processor behind `mapAsync`. Calls start in record order and run concurrently. Their records wait in the
  * `StageBuffer`, which forwards the results in record order.
  */
-import { messageOf, StreamsError } from '../streams-error.ts';
+import { messageOf } from '@skarab/base';
+import { StreamsError } from '../streams-error.ts';
 import { describeInput } from '../task/failures.ts';
 import type { Operator, ProcessorNode } from '../task/processor-node.ts';
 import type { PendingCalls } from '../task/stage-buffer.ts';

@@ -5,7 +5,7 @@
  * value. If the step just stopped, it would fail again for the valid update, and keep its result from before the bad
  * row for ever. So a function whose failure is skipped counts as having returned null, both times.
  */
-import { messageOf } from '../streams-error.ts';
+import { messageOf } from '@skarab/base';
 import type { ProcessorNode } from '../task/processor-node.ts';
 import type { StreamRecord } from '../task/stream-record.ts';
 

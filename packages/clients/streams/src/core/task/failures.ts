@@ -3,8 +3,8 @@
  * produced.
  */
 import { Buffer } from 'node:buffer';
-import { stackOf } from '@skarab/base';
-import { messageOf, StreamsError } from '../streams-error.ts';
+import { messageOf, stackOf } from '@skarab/base';
+import { StreamsError } from '../streams-error.ts';
 import type {
   ErrorHandler,
   Header,

@@ -1,4 +1,4 @@
-import { getOrInsert } from '@skarab/base';
+import { getOrInsert, messageOf } from '@skarab/base';
 import type { Serde } from '@skarab/client';
 import { findTime, type LastCommit } from '../formats/commit-metadata.ts';
 import { fieldOfKey } from '../formats/fields.ts';
@@ -7,7 +7,7 @@ import { KeyValueStore } from '../state/key-value-store.ts';
 import { openStore } from '../state/open-store.ts';
 import { ReplacedValues } from '../state/replaced-values.ts';
 import type { ChangelogWriter, StateStore } from '../state/state-store.ts';
-import { messageOf, StreamsError } from '../streams-error.ts';
+import { StreamsError } from '../streams-error.ts';
 import { replacedNameOf, type StorePlan, type StoreSpec } from '../topology/store-plan.ts';
 import { type CommittedTime, EventTime } from './event-time.ts';
 import { buildDlqRecords, checkDecision, describeFailure, describeInput, handlerOf, toBytes } from './failures.ts';

@@ -6,8 +6,9 @@
  * stops, and sends them only after the registration. After a rejection, it repeats its work since the last commit, and
  * the serde then fails each such record.
  */
+import { messageOf } from '@skarab/base';
 import type { Serde } from '@skarab/client';
-import { messageOf, StreamsError } from '../streams-error.ts';
+import { StreamsError } from '../streams-error.ts';
 import type { OutgoingRecord } from './task-ports.ts';
 
 const NONE: readonly never[] = [];

@@ -6,7 +6,7 @@
  * Kafka breaks them by the order of its hash tables.
  * Source: org.apache.kafka.coordinator.group.assignor.SimpleAssignor (homogeneous and heterogeneous).
  */
-import { getOrInsert, type Uuid } from '@skarab/base';
+import { getOrInsert, partitionKeyOf, type Uuid } from '@skarab/base';
 import { type Assignment, assignmentOf } from '../consumer/assignment.ts';
 
 /** A member to assign partitions to. */
@@ -16,9 +16,6 @@ interface ShareMemberSpec {
   /** The member's current target assignment. */
   readonly assignment: Assignment;
 }
-
-/** Encodes a topic ID and a partition number as one string, for use as the key of a set. */
-const textOf = (topicId: Uuid, partition: number): string => `${topicId}:${partition}`;
 
 /** Returns the partitions of each member; `assignable` lists the partitions of a topic that may be assigned. */
 export function simpleAssignor(
@@ -30,7 +27,9 @@ export function simpleAssignor(
   const assigned = new Map<string, Set<string>>(members.map(({ memberId }) => [memberId, new Set()]));
   const groups = isHomogeneous ? [topicIds] : topicIds.map((topicId) => [topicId]);
   for (const topics of groups) {
-    const partitions = topics.flatMap((topicId) => assignable(topicId).map((partition) => textOf(topicId, partition)));
+    const partitions = topics.flatMap((topicId) =>
+      assignable(topicId).map((partition) => partitionKeyOf({ topicId, partition })),
+    );
     const subscribers = members.filter((member) => topics.every((topicId) => member.topicIds.includes(topicId)));
     for (const [memberId, shares] of balance(subscribers, partitions))
       for (const partition of shares) assigned.get(memberId)!.add(partition);
@@ -50,7 +49,7 @@ function balance(members: readonly ShareMemberSpec[], partitions: readonly strin
     const kept = new Set<string>();
     for (const [topicId, numbers] of assignment)
       for (const partition of numbers) {
-        const text = textOf(topicId, partition);
+        const text = partitionKeyOf({ topicId, partition });
         const owners = sharedBy.get(text);
         if (!wanted.has(text) || kept.size >= desired || owners!.size >= sharing) continue;
         kept.add(text);

@@ -7,9 +7,9 @@
  * Source: org.apache.kafka.storage.internals.log.LogCleanerManager (updateCheckpoints).
  */
 
-import { CorruptDataError, StorageError } from '@skarab/base';
+import { CorruptDataError, StorageError, type TopicPartition } from '@skarab/base';
 import type { PartitionOffset } from '../../core/checkpoint-text.ts';
-import { CLEANER_OFFSET_CHECKPOINT, logDirectoryName, type TopicPartition } from '../../core/file-names.ts';
+import { CLEANER_OFFSET_CHECKPOINT, logDirectoryName } from '../../core/file-names.ts';
 import type { LogEnvironment } from '../../core/log-environment.ts';
 import type { PartitionLog } from '../../core/partition-log.ts';
 import { OffsetCheckpoint } from '../offset-checkpoint.ts';

@@ -20,13 +20,14 @@ import {
   StorageError,
   systemRandom,
   type Timer,
+  type TopicPartition,
 } from '@skarab/base';
 import { type CleanerSettings, defaultCleanerSettings, limitsOf } from '../../core/cleaner/cleaner-settings.ts';
 import { CleaningPlan } from '../../core/cleaner/cleaning-plan.ts';
 import { CleaningStates } from '../../core/cleaner/cleaning-states.ts';
 import type { CleanedSegment, CleaningOutcome } from '../../core/cleaner/cleaning-task.ts';
 import { assessLog, dirtiest, type LogToClean, needsCleaning } from '../../core/cleaner/log-to-clean.ts';
-import { logDirectoryName, type TopicPartition } from '../../core/file-names.ts';
+import { logDirectoryName } from '../../core/file-names.ts';
 import type { LogEnvironment } from '../../core/log-environment.ts';
 import type { LogSegment } from '../../core/log-segment.ts';
 import type { PartitionLog } from '../../core/partition-log.ts';

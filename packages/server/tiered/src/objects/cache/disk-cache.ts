@@ -5,7 +5,7 @@
  * Every read is verified against a checksum that is kept in memory. So if a slot is overwritten during the read, or the
  * disk returns bad data, the result is only a cache miss.
  */
-import { type Clock, ConfigError, type Logger, withDeadline } from '@skarab/base';
+import { type Clock, ConfigError, type Logger, messageOf, withDeadline } from '@skarab/base';
 import { crc32c } from '@skarab/records';
 import type { Storage, StorageFile } from '@skarab/storage';
 import { PAGE_SIZE } from '../format/pieces.ts';
@@ -42,11 +42,7 @@ export class DiskCache {
       this.#file.delete();
       this.#file.write([new Uint8Array(1)], 0);
     } catch (error) {
-      throw new ConfigError(
-        'fetch.chunk.cache.path',
-        directory,
-        `must be a writable directory: ${(error as Error).message}`,
-      );
+      throw new ConfigError('fetch.chunk.cache.path', directory, `must be a writable directory: ${messageOf(error)}`);
     }
   }
 
@@ -126,7 +122,7 @@ export class DiskCache {
     } catch (error) {
       if (clock.monotonicMs() >= this.#pausedUntilMs)
         logger.warn(
-          { directory, reason: (error as Error).message },
+          { directory, reason: messageOf(error) },
           'The chunk cache on disk has failed, and is not used for a minute',
         );
       this.#pausedUntilMs = Math.max(this.#pausedUntilMs, clock.monotonicMs() + PAUSE_MS);

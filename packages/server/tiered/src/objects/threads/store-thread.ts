@@ -1,7 +1,7 @@
 /** The entry point of a thread that runs a segment store for the event loop. */
 import { Buffer } from 'node:buffer';
 import { readSync } from 'node:fs';
-import { type ByteSource, type LogFields, type Logger, systemClock, systemRandom } from '@skarab/base';
+import { type ByteSource, type LogFields, type Logger, messageOf, systemClock, systemRandom } from '@skarab/base';
 import { DiskStorage } from '@skarab/storage';
 import { serveCalls, type ThreadCalls, transferring } from '@skarab/threads/calls';
 import { KeyRing } from '../format/encryption.ts';
@@ -134,6 +134,6 @@ function lowerPriority(): void {
   try {
     os.setPriority(Math.min(os.constants.priority.PRIORITY_LOW, os.getPriority() + BACKGROUND_NICE));
   } catch (error) {
-    loggerWith({ reason: (error as Error).message }).info({}, 'cannot lower the priority of uploads');
+    loggerWith({ reason: messageOf(error) }).info({}, 'cannot lower the priority of uploads');
   }
 }

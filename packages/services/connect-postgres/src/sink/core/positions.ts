@@ -1,4 +1,5 @@
 /** The sink task's view of the positions that the database has stored for its partitions. */
+import { partitionName } from '@skarab/base';
 import type { LogPosition, TopicPartition } from '@skarab/connector';
 
 export interface StoredPosition extends LogPosition {
@@ -14,8 +15,6 @@ interface Known extends TopicPartition {
   isReset?: boolean;
 }
 
-export const keyOf = ({ topic, partition }: TopicPartition): string => `${partition} ${topic}`;
-
 export class Positions {
   readonly #known = new Map<string, Known>();
 
@@ -25,40 +24,40 @@ export class Positions {
 
   assign(partitions: readonly TopicPartition[], stored: readonly StoredPosition[]): void {
     for (const { topic, partition } of partitions)
-      this.#known.set(keyOf({ topic, partition }), { topic, partition, stored: undefined });
+      this.#known.set(partitionName({ topic, partition }), { topic, partition, stored: undefined });
     for (const position of stored) this.onStored(position);
   }
 
   revoke(partitions: readonly TopicPartition[]): void {
-    for (const partition of partitions) this.#known.delete(keyOf(partition));
+    for (const partition of partitions) this.#known.delete(partitionName(partition));
   }
 
   get(partition: TopicPartition): StoredPosition | undefined {
-    return this.#known.get(keyOf(partition))?.stored;
+    return this.#known.get(partitionName(partition))?.stored;
   }
 
   /** Returns what a position keeps from the stored one if only records without rows lie between them. */
   inheritedBy(next: TopicPartition): Pick<StoredPosition, 'sourceLsn' | 'lastRecord'> {
-    const { stored, isReset } = this.#known.get(keyOf(next)) ?? {};
+    const { stored, isReset } = this.#known.get(partitionName(next)) ?? {};
     return { sourceLsn: stored?.sourceLsn, lastRecord: isReset ? undefined : stored?.lastRecord };
   }
 
   onReceived(origin: LogPosition): void {
-    const known = this.#known.get(keyOf(origin));
+    const known = this.#known.get(partitionName(origin));
     if (known !== undefined) known.first ??= origin;
   }
 
   onStored(stored: StoredPosition): void {
-    Object.assign(this.#known.get(keyOf(stored)) ?? {}, { stored, isReset: false });
+    Object.assign(this.#known.get(partitionName(stored)) ?? {}, { stored, isReset: false });
   }
 
   onReset(partition: TopicPartition): void {
-    Object.assign(this.#known.get(keyOf(partition)) ?? {}, { isReset: true, first: undefined });
+    Object.assign(this.#known.get(partitionName(partition)) ?? {}, { isReset: true, first: undefined });
   }
 
   /** Whether the record at this position is already in the database. */
   covers(origin: LogPosition): boolean {
-    const { stored, isReset } = this.#known.get(keyOf(origin)) ?? {};
+    const { stored, isReset } = this.#known.get(partitionName(origin)) ?? {};
     if (stored === undefined || isReset || origin.offset >= stored.offset) return false;
     return origin.topicId === stored.topicId && (origin.leaderEpoch ?? -1) <= (stored.leaderEpoch ?? Infinity);
   }
@@ -68,7 +67,7 @@ export class Positions {
    * commit whose response was lost. For the other differences, it returns the positions to read again from.
    */
   reconcile(found: readonly StoredPosition[]): LogPosition[] {
-    const byKey = new Map(found.map((position) => [keyOf(position), position]));
+    const byKey = new Map(found.map((position) => [partitionName(position), position]));
     return [...this.#known].flatMap(([key, { stored, first, isReset }]) => {
       const actual = byKey.get(key);
       if (actual === undefined) return stored === undefined ? [] : (first ?? stored);

@@ -1,6 +1,6 @@
 /** The decoders that a user can choose instead of the console's guess. */
 import type { Buffer } from 'node:buffer';
-import { hexUuid } from '@skarab/base';
+import { hexUuid, messageOf } from '@skarab/base';
 import type { ProtoFiles } from '@skarab/serde';
 import type { Decoder, DecoderChoice, Field } from '../../api/records.ts';
 import { guessField, MAX_DECODED_SIZE } from '../fields.ts';
@@ -47,6 +47,6 @@ export function decodeField(bytes: Buffer | null, choice: DecoderChoice, files?:
   try {
     return { format, text: decode(bytes), size: bytes.length };
   } catch (error) {
-    return { ...guessField(bytes), note: `It cannot be decoded as ${format}: ${(error as Error).message}.` };
+    return { ...guessField(bytes), note: `It cannot be decoded as ${format}: ${messageOf(error)}.` };
   }
 }

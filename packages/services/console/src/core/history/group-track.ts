@@ -1,4 +1,5 @@
 /** What the console remembers about a group from one sample to the next. */
+import { partitionName } from '@skarab/base';
 import type { Unknown } from '../reading.ts';
 import { continues, type PositionTrack } from './position-track.ts';
 
@@ -48,8 +49,6 @@ export const isRebalancing = (state: string): boolean => /rebalance|assigning|re
 
 type Place = Pick<PositionTrack, 'topic' | 'partition'>;
 
-const keyOf = ({ topic, partition }: Place): string => `${topic}-${partition}`;
-
 /**
  * Returns a function that finds a partition's remembered track. Samples list the partitions in the same order, so it
  * rarely needs an index.
@@ -60,13 +59,13 @@ export function finderOf(group: GroupTrack | undefined): (place: Place) => Posit
     if (group === undefined) return undefined;
     const next = group.remembered[cursor++];
     if (next?.partition === place.partition && next.topic === place.topic) return next;
-    index ??= new Map(group.remembered.map((track) => [keyOf(track), track]));
-    return index.get(keyOf(place));
+    index ??= new Map(group.remembered.map((track) => [partitionName(track), track]));
+    return index.get(partitionName(place));
   };
 }
 
 const merged = (older: readonly PositionTrack[], newer: readonly PositionTrack[]): PositionTrack[] => [
-  ...new Map([...older, ...newer].map((track) => [keyOf(track), track])).values(),
+  ...new Map([...older, ...newer].map((track) => [partitionName(track), track])).values(),
 ];
 
 export function advanceGroup(before: GroupTrack | undefined, sample: GroupSample): GroupTrack {

@@ -5,7 +5,7 @@
  * A record counts as consumed only once it is part of a response, so that commits never include records that the client
  * has not received.
  */
-import type { Clock } from '@skarab/base';
+import { type Clock, messageOf, partitionName } from '@skarab/base';
 import type { Consumer, ConsumerRecord, OffsetToCommit, TopicPartition } from '@skarab/client';
 import { RestError } from '../../requests/rest-error.ts';
 import type { Format, RecordFormats } from '../record-format.ts';
@@ -111,10 +111,10 @@ export class ConsumerInstance {
    * Seeks back to these records. Call it if the response that contained them did not reach the client. Never rejects.
    */
   async unread(views: readonly RecordView[]): Promise<void> {
-    const firsts = new Map(views.toSorted((a, b) => b.offset - a.offset).map((view) => [nameOf(view), view]));
+    const firsts = new Map(views.toSorted((a, b) => b.offset - a.offset).map((view) => [partitionName(view), view]));
     // Skip partitions without a position. Another member may own them now, and that member starts at the last commit.
     for (const position of this.#consumer.positions()) {
-      const first = firsts.get(nameOf(position));
+      const first = firsts.get(partitionName(position));
       // The position may already have been moved back further, for an earlier response that was lost.
       if (first === undefined || first.offset >= position.offset) continue;
       await this.#consumer.seek(first.offset, [position]).catch(() => {});
@@ -140,8 +140,8 @@ export class ConsumerInstance {
 
   /** @throws RestError 40903 for a partition that is not assigned to the instance. */
   async seek(place: number | 'earliest' | 'latest', partitions: readonly TopicPartition[]): Promise<void> {
-    const assigned = new Set(this.assignment.map(nameOf));
-    const other = partitions.map(nameOf).find((name) => !assigned.has(name));
+    const assigned = new Set(this.assignment.map(partitionName));
+    const other = partitions.map(partitionName).find((name) => !assigned.has(name));
     if (other !== undefined) throw illegalState(`No current assignment for partition ${other}`);
     // As in Java, an empty list stands for all partitions.
     await this.#consumer.seek(place, partitions.length === 0 ? this.assignment : partitions);
@@ -222,14 +222,10 @@ export class ConsumerInstance {
       return { topic, key, value, partition, offset };
     } catch (error) {
       const where = `${topic}-${partition} at offset ${offset}`;
-      const text = `The record in ${where} is not ${format}: ${(error as Error).message}. Continue after it with POST positions.`;
+      const text = `The record in ${where} is not ${format}: ${messageOf(error)}. Continue after it with POST positions.`;
       throw new RestError(40801, text);
     }
   }
-}
-
-export function nameOf({ topic, partition }: TopicPartition): string {
-  return `${topic}-${partition}`;
 }
 
 function sizeOf({ keyBytes, valueBytes }: ConsumerRecord): number {

@@ -1,5 +1,6 @@
 /** The v2 `/consumers` routes: consumer instances, their subscriptions, records and offsets. */
 
+import { messageOf } from '@skarab/base';
 import { JavaPattern } from '@skarab/base/java-regex';
 import type { HttpRequest, Route } from '@skarab/http';
 import { COUNT, INTEGER, maybe, noted, object, orDigits } from '@skarab/http/api';
@@ -125,6 +126,6 @@ function translatePattern(pattern: string): RegExp {
   try {
     return new RegExp(`^(?:${new JavaPattern(pattern).toTopicRe2()})$`);
   } catch (error) {
-    throw new RestError(422, `topic_pattern is invalid: ${(error as Error).message}`);
+    throw new RestError(422, `topic_pattern is invalid: ${messageOf(error)}`);
   }
 }

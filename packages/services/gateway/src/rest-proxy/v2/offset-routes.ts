@@ -1,9 +1,10 @@
 /** The v2 routes that commit and read a consumer instance's offsets, and seek. */
+import { partitionName } from '@skarab/base';
 import type { HttpRequest, Route } from '@skarab/http';
 import { COUNT, type DeclareRoute, maybe, noted } from '@skarab/http/api';
 import * as v from 'valibot';
 import type { GatewayContext } from '../../context/gateway-context.ts';
-import { type ConsumerInstance, nameOf } from '../consumers/consumer-instance.ts';
+import type { ConsumerInstance } from '../consumers/consumer-instance.ts';
 import { offsetsFrom, PARTITION_FIELDS, PARTITIONS } from './partition-fields.ts';
 
 /** A request to a consumer instance. */
@@ -29,11 +30,11 @@ export function offsetRoutes({ clients }: GatewayContext, route: DeclareRoute<In
       return [];
     }),
     route('GET /offsets', 'Returns committed offsets', COMMITTED, async ({ instance, request }, { body }) => {
-      const wanted = new Set(((await body())?.partitions ?? instance.assignment).map(nameOf));
+      const wanted = new Set(((await body())?.partitions ?? instance.assignment).map(partitionName));
       const { offsets } = await clients.of(request.caller).admin().listGroupOffsets(request.params['group']!);
       return {
         offsets: offsets
-          .filter((one) => wanted.has(nameOf(one)))
+          .filter((one) => wanted.has(partitionName(one)))
           .map(({ topic, partition, offset, metadata }) => ({ topic, partition, offset, metadata: metadata ?? '' })),
       };
     }),

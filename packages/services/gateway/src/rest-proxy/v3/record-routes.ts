@@ -5,7 +5,7 @@
  * record.
  */
 
-import type { Clock } from '@skarab/base';
+import { type Clock, messageOf } from '@skarab/base';
 import { asIs, check, noted, titled } from '@skarab/http/api';
 import { parseExactJson } from '@skarab/serde';
 import * as v from 'valibot';
@@ -59,6 +59,6 @@ async function startWrite(writer: RecordWriter, topic: string, text: string): Pr
     return { result, size };
   } catch (error) {
     // In a stream, an unknown field also gets 400, not the usual 422.
-    return { result: Promise.resolve({ error_code: 400, message: (error as Error).message }), size };
+    return { result: Promise.resolve({ error_code: 400, message: messageOf(error) }), size };
   }
 }

@@ -2,6 +2,7 @@
  * Reconciles a Kafka and its KafkaNodePools. In a loop, it observes the cluster and takes the step that `decide`
  * returns, until it has to wait.
  */
+import { messageOf } from '@skarab/base';
 import { type Attempts, type Decision, decide, pickFirstStep } from '../../core/cluster/decide/decide.ts';
 import { launchPods } from '../../core/cluster/decide/pod-creation.ts';
 import { protectTerminatingPvcs } from '../../core/cluster/decide/rolling-update.ts';
@@ -133,7 +134,7 @@ async function takeSteps(
       for (const action of actions) hasChangedKafka = (await perform(action, resource, context)) || hasChangedKafka;
     } catch (error) {
       if (hasStatus(error, 409) || context.signal.aborted) throw error;
-      attempts.set(text, (error as Error).message);
+      attempts.set(text, messageOf(error));
       continue;
     }
 

@@ -2,7 +2,7 @@
  * Collects the Kubernetes side of a cluster's observed state: its objects, certificate authorities and listener keys.
  */
 import { createPrivateKey } from 'node:crypto';
-import { randomUuid } from '@skarab/base';
+import { messageOf, randomUuid } from '@skarab/base';
 import { Cron } from 'croner';
 import { nodeOfPvc } from '../../core/cluster/decide/volume-probes.ts';
 import type { CaName } from '../../core/cluster/names.ts';
@@ -176,7 +176,7 @@ export function isInWindow(windows: readonly string[], nowMs: number): boolean {
       return next !== null && next.getTime() < minuteMs + 60_000;
     } catch (error) {
       throw new InvalidResourceError(
-        `The maintenance window ${window} is not a valid Quartz cron expression: ${(error as Error).message}`,
+        `The maintenance window ${window} is not a valid Quartz cron expression: ${messageOf(error)}`,
       );
     }
   });

@@ -31,8 +31,6 @@ export interface PartitionState {
   readonly minIsr: number;
 }
 
-export const partitionName = ({ topic, partition }: PartitionState): string => `${topic}-${partition}`;
-
 export interface BrokerState {
   readonly id: number;
   readonly isFenced: boolean;

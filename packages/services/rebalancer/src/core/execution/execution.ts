@@ -16,10 +16,10 @@
  * - If another tool reassigns the partition, the move fails, and the partition is left alone.
  * - If broker 4 has come back in the rack of broker 1, the move does not start.
  */
-import type { Steps } from '@skarab/base';
+import { partitionName, type Steps } from '@skarab/base';
 import type { BrokerLocation } from '../cluster/racks.ts';
 import { type ClusterSnapshot, freeBytesOn, sizeOf } from '../cluster/snapshot.ts';
-import { addedBy, type Move, nameOf, type ReplicaDisk } from '../proposal/proposal.ts';
+import { addedBy, type Move, type ReplicaDisk } from '../proposal/proposal.ts';
 import { type ForeignRates, NO_FOREIGN_RATES } from './bandwidth.ts';
 import { type ExecutionLimits, MoveAdmission } from './move-admission.ts';
 import { ClusterView, type MovePhase } from './phase.ts';
@@ -325,7 +325,7 @@ export class Execution {
     const { view, admission, step, isStalled, nowMs } = context;
     const moveState = this.#open.get(move)!;
     const tooLow = isBetweenDisks ? undefined : admission.bandwidth.findTooLow(view.demandsOf(move));
-    if (tooLow !== undefined) this.blocked ??= `${nameOf(move)} cannot catch up: ${tooLow}.`;
+    if (tooLow !== undefined) this.blocked ??= `${partitionName(move)} cannot catch up: ${tooLow}.`;
     const stall = isStalled ? (tooLow ?? 'it has made no progress') : undefined;
     const failure = this.#lastingOutage(move, context) ?? admission.findOverfullDisk(move) ?? stall;
 
@@ -388,7 +388,7 @@ export class Execution {
     else if (moveState.outageMs === undefined) {
       const ignored = isStalled && moveState.isRequested ? 'the cluster does not start it' : undefined;
       const obstacle = findBlocker(move, isBetweenDisks, context, this.limits) ?? ignored;
-      if (obstacle !== undefined) this.blocked ??= `${nameOf(move)} is waiting: ${obstacle}.`;
+      if (obstacle !== undefined) this.blocked ??= `${partitionName(move)} is waiting: ${obstacle}.`;
       if (obstacle !== undefined && isStalled) this.#settle(move, 'failed', obstacle);
       else if (obstacle !== undefined || !admission.admits(move, isBetweenDisks)) admission.postpone(move);
       else this.#start(move, isBetweenDisks, context);
@@ -424,7 +424,8 @@ export class Execution {
     if (outcome === 'done') this.#reachableRate *= 1.25;
     if (outcome === 'done') this.#settledBytes += bytesOf(move);
     else this.#bytes -= bytesOf(move);
-    if (note !== undefined && this.notes.length < MAX_NOTES) this.notes.push(`${nameOf(move)} ${effect}: ${note}.`);
+    if (note !== undefined && this.notes.length < MAX_NOTES)
+      this.notes.push(`${partitionName(move)} ${effect}: ${note}.`);
   }
 }
 

@@ -1,10 +1,10 @@
 /**
  * Checks that what a request has asked for is true. Making all moves is not enough, because the cluster changes too.
  */
-import { listed, type Steps } from '@skarab/base';
+import { listed, partitionName, type Steps } from '@skarab/base';
 import { type ClusterSnapshot, isSameList, NO_BROKER, targetReplicasOf } from '../cluster/snapshot.ts';
 import { formatCount } from '../format.ts';
-import { nameOf, type Proposal } from '../proposal/proposal.ts';
+import type { Proposal } from '../proposal/proposal.ts';
 
 const REPEAT = 'Repeat the request.';
 export const HIDDEN_ADVICE = "Allow the rebalancer's principal to describe all topics, and try again.";
@@ -32,7 +32,7 @@ export function* findUnmet(proposal: Proposal, snapshot: ClusterSnapshot): Steps
     return state !== undefined && !isSameList(targetReplicasOf(state), to);
   });
   if (changed.length > 0)
-    sentences.push(`Another tool has reassigned ${listed(changed.map(nameOf), ', ')} after the move. ${REPEAT}`);
+    sentences.push(`Another tool has reassigned ${listed(changed.map(partitionName), ', ')} after the move. ${REPEAT}`);
   return sentences;
 }
 

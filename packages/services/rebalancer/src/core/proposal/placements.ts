@@ -2,7 +2,7 @@
  * The operations that change replica lists before the search starts: changing the replication factor, and undoing an
  * execution.
  */
-import type { Steps } from '@skarab/base';
+import { partitionName, type Steps } from '@skarab/base';
 import {
   type BrokerState,
   type ClusterSnapshot,
@@ -15,7 +15,7 @@ import { formatCount } from '../format.ts';
 import type { Placement } from '../model/build-model.ts';
 import { impossible, invalidRequest } from '../rebalance-error.ts';
 import { EVACUATION } from '../search/disk-search.ts';
-import { type Move, nameOf } from './proposal.ts';
+import type { Move } from './proposal.ts';
 
 type Placements = Map<PartitionState, Placement>;
 
@@ -121,7 +121,7 @@ export function* undoPlacements({ brokers, topics }: ClusterSnapshot, moves: rea
 
     const closed = move.from.find((id) => !move.to.includes(id) && !open.has(id));
     if (closed !== undefined) {
-      const problem = `${nameOf(move)} was on broker ${closed}, which is dead or takes no replicas`;
+      const problem = `${partitionName(move)} was on broker ${closed}, which is dead or takes no replicas`;
       throw impossible({ goal: EVACUATION, brokerId: closed }, problem, 'Start the broker, or rebalance instead.');
     }
 

@@ -1,8 +1,8 @@
 /** Reads a saved proposal. People can edit the file, so everything that an execution relies on is validated. */
-import { checkVersion } from '@skarab/base';
+import { checkVersion, partitionName } from '@skarab/base';
 import * as v from 'valibot';
 import { invalidRequest } from '../rebalance-error.ts';
-import { addedBy, type Move, nameOf, type Proposal } from './proposal.ts';
+import { addedBy, type Move, type Proposal } from './proposal.ts';
 
 const WHOLE = v.pipe(v.number(), v.integer(), v.minValue(0));
 const AMOUNT = v.pipe(v.number(), v.minValue(0));
@@ -80,9 +80,9 @@ export function parsePlan(json: string): Proposal {
   const proposal: Proposal = JSON.parse(json);
   const names = new Set<string>();
   for (const move of proposal.moves) {
-    const problem = names.has(nameOf(move)) ? 'is listed twice' : findContradiction(move);
-    if (problem !== undefined) reject(`${nameOf(move)} ${problem}`);
-    names.add(nameOf(move));
+    const problem = names.has(partitionName(move)) ? 'is listed twice' : findContradiction(move);
+    if (problem !== undefined) reject(`${partitionName(move)} ${problem}`);
+    names.add(partitionName(move));
   }
   return matchesTotals(proposal) ? proposal : { ...proposal, warnings: [...proposal.warnings, EDITED] };
 }

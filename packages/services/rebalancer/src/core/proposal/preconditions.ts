@@ -8,7 +8,7 @@
  * New topics, new partitions, leader changes and changes in load do not make a proposal stale. Otherwise no proposal
  * for a busy cluster could be approved.
  */
-import type { Steps } from '@skarab/base';
+import { partitionName, type Steps } from '@skarab/base';
 import {
   type ClusterSnapshot,
   isSameList,
@@ -17,7 +17,7 @@ import {
   targetReplicasOf,
 } from '../cluster/snapshot.ts';
 import { diskKey, orderMoves } from './order.ts';
-import { type Move, nameOf, type Preconditions, type Proposal, type RememberedBrokers } from './proposal.ts';
+import type { Move, Preconditions, Proposal, RememberedBrokers } from './proposal.ts';
 
 export function* buildPreconditions(
   snapshot: ClusterSnapshot,
@@ -60,7 +60,7 @@ export function* findStaleness(
     const state = topics.get(move.topicId)?.partitions[move.partition];
     if (state === undefined) return `the topic ${move.topic} has been deleted`;
     if (state.reassignment !== undefined || !isSameList(state.replicas, move.from))
-      return `${nameOf(move)} has been reassigned`;
+      return `${partitionName(move)} has been reassigned`;
     const closed = move.copies.find((copy) => cordoned.has(diskKey(copy)));
     if (closed !== undefined) return `the disk ${closed.path} of broker ${closed.brokerId} has been cordoned`;
     if (resized.push({ ...move, size: sizeOf(state) }) % 512 === 0) yield;
@@ -69,7 +69,7 @@ export function* findStaleness(
   const [move, disk] = (yield* orderMoves(resized, snapshot, diskCapacityThreshold, [])).stuck[0] ?? [];
   if (move === undefined) return undefined;
   const limit = `disk.capacity.threshold=${diskCapacityThreshold}`;
-  return `the disk ${disk!.path} of broker ${disk!.brokerId} no longer has room for ${nameOf(move)} with ${limit}`;
+  return `the disk ${disk!.path} of broker ${disk!.brokerId} no longer has room for ${partitionName(move)} with ${limit}`;
 }
 
 function findBrokerChange(

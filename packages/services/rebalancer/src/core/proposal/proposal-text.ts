@@ -2,9 +2,9 @@
  * Formats a proposal for the terminal: a table of brokers with load bars, the goals before and after, and the moves
  * with their reasons. No line is wider than 80 columns.
  */
-import { wrapWords } from '@skarab/base';
+import { partitionName, wrapWords } from '@skarab/base';
 import { formatBytes, formatCount, formatDuration, formatPercent, formatRate } from '../format.ts';
-import { type BrokerLoad, type BrokerReport, type GoalState, type Move, nameOf, type Proposal } from './proposal.ts';
+import type { BrokerLoad, BrokerReport, GoalState, Move, Proposal } from './proposal.ts';
 
 const BAR_WIDTH = 10;
 const WIDTH = 80;
@@ -44,7 +44,7 @@ export function proposalLines(proposal: Proposal, maxMoves: number): string[] {
   const listed = moves.length > maxMoves ? moves.toSorted((a, b) => copiedBytes(b) - copiedBytes(a)) : moves;
   const moveRows = listed
     .slice(0, maxMoves)
-    .map((move) => [nameOf(move), changeText(move), formatBytes(copiedBytes(move)), reasonsText(move)]);
+    .map((move) => [partitionName(move), changeText(move), formatBytes(copiedBytes(move)), reasonsText(move)]);
 
   const sections = [
     [...brokerLines(brokers), ...LOAD_NOTES[load].flatMap((note) => wrapLine(note))],

@@ -145,7 +145,5 @@ export interface BrokerLoad {
   readonly cpu: number;
 }
 
-export const nameOf = ({ topic, partition }: Move): string => `${topic}-${partition}`;
-
 /** Returns the brokers that get a new replica. */
 export const addedBy = ({ from, to }: Move): number[] => to.filter((id) => !from.includes(id));

@@ -1,5 +1,5 @@
 /** Turns a snapshot and a request into a proposal. */
-import { listed, type Steps } from '@skarab/base';
+import { listed, partitionName, type Steps } from '@skarab/base';
 import { racksOf } from '../cluster/racks.ts';
 import { type ClusterSnapshot, NO_BROKER, type PartitionState } from '../cluster/snapshot.ts';
 import { DEMOTION_ADVICE, findStillLed, HIDDEN_ADVICE } from '../execution/outcome.ts';
@@ -21,15 +21,7 @@ import { computeMoves } from './moves.ts';
 import { buildOptimizationOptions } from './optimization-options.ts';
 import { orderMoves } from './order.ts';
 import { buildPreconditions } from './preconditions.ts';
-import {
-  type BrokerLoad,
-  type GoalReport,
-  type GoalState,
-  type Move,
-  nameOf,
-  type Proposal,
-  type RememberedBrokers,
-} from './proposal.ts';
+import type { BrokerLoad, GoalReport, GoalState, Move, Proposal, RememberedBrokers } from './proposal.ts';
 import { NONE_REMEMBERED } from './remembered-brokers.ts';
 import {
   buildBrokerReport,
@@ -120,7 +112,7 @@ export function* propose(given: ProposalInputs): Steps<Proposal> {
 
     if (regressions.length > 0) throw rackRegression(...regressions[0]!, describeRemoved(model, request));
     const [move, { brokerId, path }] = stuck[0]!;
-    const problem = `the disk ${path} of broker ${brokerId} has no room for the ${formatBytes(move.size)} of ${nameOf(move)}`;
+    const problem = `the disk ${path} of broker ${brokerId} has no room for the ${formatBytes(move.size)} of ${partitionName(move)}`;
     throw impossible({ goal: 'DiskCapacityGoal', brokerId }, problem, 'Add disks, or raise disk.capacity.threshold.');
   }
 }
@@ -139,7 +131,7 @@ function* findRackRegressions(moves: readonly Move[], { snapshot, settings }: Pr
 function rackRegression(move: Move, regression: string, removed: string): Error {
   return impossible(
     { goal: RACK_DISTRIBUTION, brokerId: move.from.find((id) => !move.to.includes(id)) },
-    `${nameOf(move)} would move from ${move.from.join()} to ${move.to.join()}, so ${regression}`,
+    `${partitionName(move)} would move from ${move.from.join()} to ${move.to.join()}, so ${regression}`,
     `Start or add a broker in that rack.${removed} To give up the rack, set allow.lower.rack.spread=true.`,
   );
 }
@@ -154,7 +146,7 @@ function* checkDemotion(snapshot: ClusterSnapshot, proposal: Proposal): Steps<Pr
   const stillLed = yield* findStillLed(proposal, snapshot);
   if (stillLed.length === 0) return proposal;
   const relieved = moves.filter(({ to, leader }) => !namedBrokers.includes(leader) && !namedBrokers.includes(to[0]!));
-  const led = [...new Set(stillLed).difference(new Set(relieved.map(nameOf)))];
+  const led = [...new Set(stillLed).difference(new Set(relieved.map(partitionName)))];
   if (led.length === 0) return proposal;
 
   const problem = `a demoted broker would still lead ${listed(led, ', ')}`;

@@ -1,5 +1,5 @@
 /** Computes the goal states, broker loads, totals and warnings that a proposal reports. */
-import { getOrInsert, listed, type Steps } from '@skarab/base';
+import { getOrInsert, listed, partitionName, type Steps } from '@skarab/base';
 import { type ClusterSnapshot, isEstimated, NO_BROKER } from '../cluster/snapshot.ts';
 import { Bandwidth, demandsOf, HEADROOM, keyOf, NO_FOREIGN_RATES } from '../execution/bandwidth.ts';
 import { HIDDEN_ADVICE } from '../execution/outcome.ts';
@@ -9,15 +9,7 @@ import type { Goal, Problem } from '../goals/goal.ts';
 import type { Broker } from '../model/brokers.ts';
 import type { ClusterModel } from '../model/model.ts';
 import { Resource, WHOLE_CPU } from '../model/resources.ts';
-import {
-  type BrokerLoad,
-  type BrokerReport,
-  type GoalState,
-  type Move,
-  nameOf,
-  type Proposal,
-  type Totals,
-} from './proposal.ts';
+import type { BrokerLoad, BrokerReport, GoalState, Move, Proposal, Totals } from './proposal.ts';
 import type { RebalanceRequest } from './request.ts';
 
 const CHECKS_PER_STEP = 64;
@@ -146,7 +138,7 @@ export function warnOfThrottle(moves: readonly Move[], { maxThrottle }: Executio
   if (stuck.length === 0) return [];
   const needed = stuck.reduce((most, move) => Math.max(most, demandsOf(move)[0]!.rate), 0) * HEADROOM;
   return [
-    `The throttle is too low for the new records of ${listed(stuck.map(nameOf), ', ')}. Raise it to ${formatRate(needed)}.`,
+    `The throttle is too low for the new records of ${listed(stuck.map(partitionName), ', ')}. Raise it to ${formatRate(needed)}.`,
   ];
 }
 

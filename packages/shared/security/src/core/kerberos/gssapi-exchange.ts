@@ -5,7 +5,7 @@
  * Source: com.sun.security.sasl.gsskerb.GssKrb5Server, with Kafka's callback, which ignores the authorization ID.
  */
 import { Buffer } from 'node:buffer';
-import { CorruptDataError, crypto } from '@skarab/base';
+import { CorruptDataError, crypto, messageOf } from '@skarab/base';
 import { USER_TYPE } from '../../principal.ts';
 import type { SaslExchange, SaslResult } from '../../sasl-mechanism.ts';
 import { type AcceptorOptions, acceptRequest, type KerberosPeer, MAX_CLOCK_SKEW_MS } from './ap-request.ts';
@@ -90,7 +90,7 @@ export function gssapiExchange(options: GssapiOptions): SaslExchange {
       try {
         result = evaluate(token);
       } catch (error) {
-        options.onRejected(error instanceof Error ? error.message : String(error));
+        options.onRejected(messageOf(error));
       }
       onEvaluated(result);
     },

@@ -5,7 +5,7 @@
  * Source: org.apache.kafka.common.security.kerberos.KerberosShortNamer, KerberosRule.
  */
 
-import { StateError } from '@skarab/base';
+import { messageOf, StateError } from '@skarab/base';
 import { JavaPattern, PatternLimitError } from '@skarab/base/java-regex';
 
 /**
@@ -78,6 +78,6 @@ function compile(source: string, rule: string, replacement = ''): JavaPattern {
     pattern.checkReplacement(replacement);
     return pattern;
   } catch (error) {
-    throw new StateError(`Invalid rule: ${rule}: ${(error as Error).message}`);
+    throw new StateError(`Invalid rule: ${rule}: ${messageOf(error)}`);
   }
 }

@@ -1,7 +1,7 @@
 /** Sends requests to the KDCs of a realm over TCP. Source: RFC 4120, section 7.2.2. */
 import { Buffer } from 'node:buffer';
 import { connect } from 'node:net';
-import { StateError } from '@skarab/base';
+import { messageOf, StateError } from '@skarab/base';
 
 export interface KdcAddress {
   readonly host: string;
@@ -21,7 +21,7 @@ export async function sendToKdc(kdcs: readonly KdcAddress[], request: Uint8Array
     try {
       return await exchange({ host, port }, request);
     } catch (error) {
-      failure = `cannot reach the KDC ${host}:${port}: ${(error as Error).message}`;
+      failure = `cannot reach the KDC ${host}:${port}: ${messageOf(error)}`;
     }
   }
   throw new StateError(failure);

@@ -5,7 +5,7 @@
  * com.sun.security.auth.module.Krb5LoginModule.
  */
 
-import { StateError } from '@skarab/base';
+import { messageOf, StateError } from '@skarab/base';
 import { checkOwnership } from '@skarab/base/private-directory';
 import { readNamedFile } from '@skarab/config';
 import type { LoginModule } from '../../core/jaas.ts';
@@ -49,7 +49,7 @@ function validTicketIn(file: string, nowMs: number): ServiceTicket {
     checkOwnership(file);
     ticket = grantingTicketIn(readNamedFile(file));
   } catch (error) {
-    throw new StateError(`cannot read the ticket cache ${file}; run kinit first (${(error as Error).message})`);
+    throw new StateError(`cannot read the ticket cache ${file}; run kinit first (${messageOf(error)})`);
   }
   if (ticket !== undefined && ticket.endMs > nowMs) return ticket;
   throw new StateError(`the ticket cache ${file} has no valid ticket; run kinit again`);

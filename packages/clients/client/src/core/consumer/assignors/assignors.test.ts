@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { seededRandom } from '@skarab/base';
-import { nameOf, type TopicPartition } from '../assignment.ts';
+import { partitionName, seededRandom, type TopicPartition } from '@skarab/base';
 import { assignCooperatively } from './cooperative-sticky.ts';
 import type { MemberSubscription } from './partition-assignor.ts';
 import { assignRanges } from './range.ts';
@@ -16,7 +15,7 @@ function member(
 }
 
 function shown(assignment: ReadonlyMap<string, readonly TopicPartition[]>): Record<string, string> {
-  return Object.fromEntries([...assignment].map(([memberId, those]) => [memberId, those.map(nameOf).join(' ')]));
+  return Object.fromEntries([...assignment].map(([memberId, those]) => [memberId, those.map(partitionName).join(' ')]));
 }
 
 test('assigns by range and round-robin as Java does', () => {
@@ -43,12 +42,14 @@ function settle(counts: ReadonlyMap<string, number>, owned: Map<string, TopicPar
   for (let round = 0; round < 3; round++) {
     const members = [...owned].map(([memberId, those]) => member(memberId, [...counts.keys()], those));
     const next = assignCooperatively(counts, members);
-    const owners = new Map([...owned].flatMap(([memberId, those]) => those.map((one) => [nameOf(one), memberId])));
+    const owners = new Map(
+      [...owned].flatMap(([memberId, those]) => those.map((one) => [partitionName(one), memberId])),
+    );
     let revoked = 0;
     for (const [memberId, those] of next) {
-      const kept = new Set(those.map(nameOf));
-      for (const one of owned.get(memberId)!) if (!kept.has(nameOf(one))) revoked++;
-      for (const one of those) assert.ok([undefined, memberId].includes(owners.get(nameOf(one))), 'two owners');
+      const kept = new Set(those.map(partitionName));
+      for (const one of owned.get(memberId)!) if (!kept.has(partitionName(one))) revoked++;
+      for (const one of those) assert.ok([undefined, memberId].includes(owners.get(partitionName(one))), 'two owners');
       owned.set(memberId, those);
     }
     moved += revoked;

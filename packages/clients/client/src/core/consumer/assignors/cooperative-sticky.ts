@@ -5,7 +5,7 @@
  *
  * Source: org.apache.kafka.clients.consumer.CooperativeStickyAssignor, KIP-429.
  */
-import { nameOf, type TopicPartition } from '../assignment.ts';
+import { partitionName, type TopicPartition } from '@skarab/base';
 import {
   emptyAssignment,
   inOrder,
@@ -33,7 +33,7 @@ export const assignCooperatively: PartitionAssignor = (counts, members) => {
   const byMember = new Map(shares.map((share) => [share.member.memberId, share]));
   const free: TopicPartition[] = [];
   for (const partition of partitions) {
-    const owner = owners.get(nameOf(partition));
+    const owner = owners.get(partitionName(partition));
     if (owner === undefined) free.push(partition);
     else byMember.get(owner)!.partitions.add(partition);
   }
@@ -43,7 +43,7 @@ export const assignCooperatively: PartitionAssignor = (counts, members) => {
   const assignment = emptyAssignment(members);
   for (const { member, partitions: those } of shares) {
     for (const partition of those) {
-      const owner = owners.get(nameOf(partition));
+      const owner = owners.get(partitionName(partition));
       if (owner === undefined || owner === member.memberId) assignment.get(member.memberId)!.push(partition);
     }
   }
@@ -62,7 +62,7 @@ function ownersOf(members: readonly MemberSubscription[], counts: PartitionCount
   for (const { memberId, generation, topics, owned } of members) {
     for (const partition of owned) {
       if (!topics.includes(partition.topic) || partition.partition >= (counts.get(partition.topic) ?? 0)) continue;
-      const name = nameOf(partition);
+      const name = partitionName(partition);
       const other = claims.get(name);
       if (other === undefined || other.generation < generation) claims.set(name, { generation, memberId });
       else if (other.generation === generation) claims.set(name, { generation, memberId: undefined });

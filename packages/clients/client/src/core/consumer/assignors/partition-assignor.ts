@@ -2,7 +2,7 @@
  * The interface of assignors, which distribute partitions among the members of a classic group. The group leader calls
  * them.
  */
-import type { TopicPartition } from '../assignment.ts';
+import type { TopicPartition } from '@skarab/base';
 
 export interface MemberSubscription {
   readonly memberId: string;

@@ -14,9 +14,10 @@
  * returns a warning.
  */
 
+import { partitionName } from '@skarab/base';
 import { isAnnotated } from '../../objects.ts';
 import { isBroker, isController, type NodeState } from '../cluster-state.ts';
-import { type ClusterView, partitionName } from '../observed.ts';
+import type { ClusterView } from '../observed.ts';
 import { podOf, rolesOf } from '../pods.ts';
 import { DELETE_POD_AND_PVC, reasonToKeepPod } from './volume-loss.ts';
 

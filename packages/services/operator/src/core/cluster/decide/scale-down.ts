@@ -14,11 +14,12 @@
  * 4. If it has received a replica after all, it gets its roles back. Otherwise it is unregistered once it is fenced.
  * 5. Only then are its Secret and ConfigMap deleted, and its PVCs if they have `deleteClaim`.
  */
+import { partitionName } from '@skarab/base';
 import { POD } from '../../kinds.ts';
 import { isAnnotated } from '../../objects.ts';
 import { isBroker, isController, type NodeState, type VolumeState, withNode } from '../cluster-state.ts';
 import { logDirOf } from '../names.ts';
-import { type ClusterView, type KafkaState, partitionName, type QuorumState } from '../observed.ts';
+import type { ClusterView, KafkaState, QuorumState } from '../observed.ts';
 import { isReady, podOf, rolesOf } from '../pods.ts';
 import type { ClusterSpec } from '../spec/cluster-spec.ts';
 import { desiredRoles } from './membership.ts';

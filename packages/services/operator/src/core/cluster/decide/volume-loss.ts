@@ -11,10 +11,11 @@
  * restart broker 1, and the volume would be gone. Nobody has asked the operator for that, so it keeps the pod, and an
  * administrator has time to retain the volume.
  */
+import { partitionName } from '@skarab/base';
 import { PVC, type Pvc } from '../../kinds.ts';
 import { isAnnotated } from '../../objects.ts';
 import { isBroker, type NodeState } from '../cluster-state.ts';
-import { type ClusterView, find, type PartitionState, type PodView, partitionName } from '../observed.ts';
+import { type ClusterView, find, type PartitionState, type PodView } from '../observed.ts';
 import { isReady, podOf } from '../pods.ts';
 
 export const DELETE_POD_AND_PVC = 'strimzi.io/delete-pod-and-pvc';
