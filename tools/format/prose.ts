@@ -1,4 +1,4 @@
-/** Wraps the prose of Markdown and comments. Only a paragraph with a line that is too long changes. */
+/** Wraps the prose of Markdown and comments. Only a paragraph with a long line or a dangling label changes. */
 
 export const MAX_COLUMNS = 120;
 
@@ -12,7 +12,9 @@ const LEAD = /^ *(?:[-*>] |\d+\. )?/;
 /** These begin a paragraph of their own in a comment. */
 const LABEL = /^(@\w+|Source:|Usage:|Code path:)/;
 /** At the start of a line, these words would become Markdown or a tag. */
-const MARKUP = /^([-+*>=|#]+|\d+[.)]|[@<|].*|```.*|Source:|Usage:)$/;
+const MARKUP = /^([-+*>=|#]+|\d+[.)]|[@<|].*|```.*|Usage:)$/;
+/** A label that is separated from its text. */
+export const DANGLING_LABEL = /[.)] Source:$/m;
 /** Code spans and links stay on one line, so that a search finds them. */
 const WORD = /(?:`[^`]+`|\[[^\]]+\]\(|\S)+/g;
 
@@ -34,7 +36,7 @@ export function wrapProse(lines: readonly string[], width: number): string[] {
     while (end < lines.length && continues(lines[start]!, lines[end - 1]!, lines[end]!, width)) end++;
     const paragraph = lines.slice(start, end);
     const fits = paragraph.every((one) => one.length <= width || wordsIn(one).length === 1);
-    wrapped.push(...(fits ? paragraph : fill(paragraph, width)));
+    wrapped.push(...(fits && !DANGLING_LABEL.test(paragraph.join('\n')) ? paragraph : fill(paragraph, width)));
     start = end;
   }
 
@@ -51,6 +53,7 @@ function continues(first: string, previous: string, line: string, width: number)
   if (lead.trim() !== '' ? !(lead.trim() === '>' && lead === leadOf(first)) : lead.length > leadOf(first).length)
     return false;
 
+  if (DANGLING_LABEL.test(previous)) return true;
   // If a sentence ends although the next word would have fit, the line break is intentional.
   return !/[.:]$/.test(previous) || previous.length + 1 + (wordsIn(line)[0]?.length ?? 0) > width;
 }
@@ -58,7 +61,7 @@ function continues(first: string, previous: string, line: string, width: number)
 function wordsIn(line: string): string[] {
   const words: string[] = [];
   for (const word of line.slice(leadOf(line).length).match(WORD) ?? []) {
-    if (words.length > 0 && MARKUP.test(word)) words[words.length - 1] += ` ${word}`;
+    if (words.length > 0 && (MARKUP.test(word) || words.at(-1) === 'Source:')) words[words.length - 1] += ` ${word}`;
     else words.push(word);
   }
   return words;

@@ -23,6 +23,11 @@ test('no line begins with a word that would become markup, and code spans and li
   );
 });
 
+test('the label of a source stays with its text', () => {
+  for (const text of ['One two. Source: a.b.Class', 'One two. Source:\na.b.Class'])
+    assert.equal(wrap(text), 'One two.\nSource: a.b.Class');
+});
+
 test('code, tables, headings and examples are not wrapped', () => {
   for (const text of [`\`\`\`\n${LONG}\n\`\`\``, `| ${LONG} |`, `# ${LONG}`, `@example\n${LONG}`])
     assert.equal(wrap(text), text);

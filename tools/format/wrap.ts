@@ -1,8 +1,8 @@
 /** Wraps Markdown, and the comments of source files, at 120 columns. Biome formats only code. */
 import { blankLiterals } from '../check/source-text.ts';
-import { MAX_COLUMNS, wrapProse } from './prose.ts';
+import { DANGLING_LABEL, MAX_COLUMNS, wrapProse } from './prose.ts';
 
-const LONG_LINE = new RegExp(`^.{${MAX_COLUMNS + 1},}$`, 'm');
+const NEEDS_WRAPPING = new RegExp(`^.{${MAX_COLUMNS + 1},}$|${DANGLING_LABEL.source}`, 'm');
 /** Generated files, fixtures and third-party files. */
 const EXEMPT = /(^|\/)(generated|testdata|recordings|licences)\/|\/crds\/.*\.yaml$/;
 const DOCSTRING = /^( *)\/\*\*((?:(?!\*\/)[\s\S])*)\*\/$/gm;
@@ -15,7 +15,7 @@ const lineComments = (marker: string): RegExp =>
 
 /** Returns the text of a file with its prose wrapped. */
 export function wrapFile(path: string, text: string): string {
-  if (EXEMPT.test(path) || !LONG_LINE.test(text)) return text;
+  if (EXEMPT.test(path) || !NEEDS_WRAPPING.test(text)) return text;
   if (path.endsWith('.md')) return wrapProse(text.split('\n'), MAX_COLUMNS).join('\n');
   if (/\.(ya?ml|sh|bash|service|py)$/.test(path) || /^#!.*sh\n/.test(text)) return wrapLineComments(text, '#');
   if (/\.(go|proto)$/.test(path)) return wrapLineComments(text, '//');
@@ -24,7 +24,7 @@ export function wrapFile(path: string, text: string): string {
   const wrapped = wrapLineComments(text, '//', blankLiterals(text, true));
   const code = blankLiterals(wrapped, true);
   return wrapped.replace(DOCSTRING, (comment, indentation: string, body: string, position: number) =>
-    LONG_LINE.test(comment) && isComment(code, position, comment) ? wrapDocstring(indentation, body) : comment,
+    NEEDS_WRAPPING.test(comment) && isComment(code, position, comment) ? wrapDocstring(indentation, body) : comment,
   );
 }
 

@@ -1,6 +1,6 @@
 /**
- * How tools select topics: a regular expression for the whole name, in which a comma means "or". Source:
- * org.apache.kafka.tools.filter.TopicFilter.
+ * How tools select topics: a regular expression for the whole name, in which a comma means "or".
+ * Source: org.apache.kafka.tools.filter.TopicFilter.
  */
 
 import { messageOf, StateError } from '@skarab/base';

@@ -3,8 +3,8 @@
  * need not be in the file.
  *
  * `config.providers=env` and `config.providers.env.class=…` configure providers; the caller supplies the
- * implementations. A variable is not replaced if its provider is not configured or does not know it. Source:
- * ConfigTransformer, AbstractConfig.
+ * implementations. A variable is not replaced if its provider is not configured or does not know it.
+ * Source: ConfigTransformer, AbstractConfig.
  */
 import { ConfigError } from '@skarab/base';
 

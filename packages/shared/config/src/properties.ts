@@ -2,8 +2,8 @@
  * Parses and writes Java's `.properties` format, for example server.properties.
  *
  * Lines have the form `key=value`, `key:value` or `key value`. `#` and `!` begin comments, and a backslash at the end
- * of a line continues it. Escapes are `\t`, `\n`, `\r`, `\f`, `\uXXXX`, and `\` before any other character. Source:
- * java.util.Properties.
+ * of a line continues it. Escapes are `\t`, `\n`, `\r`, `\f`, `\uXXXX`, and `\` before any other character.
+ * Source: java.util.Properties.
  */
 import { ConfigError } from '@skarab/base';
 

@@ -1,6 +1,6 @@
 /**
- * Reads the size of a batch or of an old message, and validates it. Source:
- * org.apache.kafka.common.record.internal.ByteBufferLogInputStream.
+ * Reads the size of a batch or of an old message, and validates it.
+ * Source: org.apache.kafka.common.record.internal.ByteBufferLogInputStream.
  */
 import { CorruptDataError, readInt32 } from '@skarab/base';
 import * as layout from './batch-layout.ts';

@@ -3,8 +3,8 @@
  * stamps.
  *
  * The bytes must contain a complete header, which `iterateBatches` guarantees. `isValidCrc` checks the rest of the
- * batch. A view is valid until its bytes are reused. Source:
- * org.apache.kafka.common.record.internal.DefaultRecordBatch.
+ * batch. A view is valid until its bytes are reused.
+ * Source: org.apache.kafka.common.record.internal.DefaultRecordBatch.
  */
 import {
   CorruptDataError,

@@ -2,8 +2,8 @@
  * Writes the decisions of an authorizer to the audit log: denied actions at INFO, allowed actions at DEBUG.
  *
  * The logger has the name `authorizer`; `kafka.authorizer.logger` sets its level too. Checks that no client asked for,
- * such as those that filter a list, are not logged as denials. Source:
- * org.apache.kafka.metadata.authorizer.StandardAuthorizerData.logAuditMessage.
+ * such as those that filter a list, are not logged as denials.
+ * Source: org.apache.kafka.metadata.authorizer.StandardAuthorizerData.logAuditMessage.
  */
 import type { LevelledLogger } from '@skarab/base';
 import { apiInfo } from '@skarab/protocol';

@@ -1,6 +1,6 @@
 /**
- * The authorizer interface, which request handlers call before they act. Source:
- * org.apache.kafka.server.authorizer.Authorizer (KIP-504).
+ * The authorizer interface, which request handlers call before they act.
+ * Source: org.apache.kafka.server.authorizer.Authorizer (KIP-504).
  */
 import type { Principal } from './principal.ts';
 

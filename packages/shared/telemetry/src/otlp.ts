@@ -1,8 +1,8 @@
 /**
  * Encodes metrics and spans in OpenTelemetry's protocol (OTLP).
  *
- * Encoded messages of the same type can be concatenated, and the result is again a valid message. Source:
- * opentelemetry/proto, version 1.
+ * Encoded messages of the same type can be concatenated, and the result is again a valid message.
+ * Source: opentelemetry/proto, version 1.
  */
 import { Buffer } from 'node:buffer';
 import { delimited, double, integer, nanoseconds } from './protobuf.ts';

@@ -1,6 +1,6 @@
 /**
- * Renders metrics in Prometheus' text format 0.0.4, in pieces, so that other work can run in between. Source:
- * Prometheus exposition formats.
+ * Renders metrics in Prometheus' text format 0.0.4, in pieces, so that other work can run in between.
+ * Source: Prometheus exposition formats.
  */
 import { Counter, type Family, Histogram, type Labels, type MetricsRegistry } from './registry.ts';
 import { Summary } from './summary.ts';

@@ -29,8 +29,8 @@ export interface ConfigResource {
 }
 
 /**
- * The sources of a value, indexed by their number in the protocol. Source:
- * org.apache.kafka.clients.admin.ConfigEntry.ConfigSource.
+ * The sources of a value, indexed by their number in the protocol.
+ * Source: org.apache.kafka.clients.admin.ConfigEntry.ConfigSource.
  */
 export const CONFIG_SOURCES = [
   'UNKNOWN',

@@ -31,8 +31,8 @@ export interface ApplicationMetric extends Pick<ClientMetric, 'name' | 'type'> {
 export type ClientKind = 'producer' | 'consumer' | 'admin.client' | 'stream';
 
 /**
- * For each kind of client, maps an option name to the metric attribute that reports the option's value. Source:
- * ClientTelemetryProvider.
+ * For each kind of client, maps an option name to the metric attribute that reports the option's value.
+ * Source: ClientTelemetryProvider.
  */
 const RESOURCE: Readonly<Record<ClientKind, Readonly<Record<string, string>>>> = {
   producer: { transactionalId: 'transactional_id' },

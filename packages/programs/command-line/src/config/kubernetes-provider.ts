@@ -3,8 +3,8 @@
  * configurations that Strimzi generates take their certificates from them.
  *
  * The key may be a pattern such as `*.crt`, which stands for all matching values. The API server is that of the pod, or
- * the one that the environment variables of the fabric8 client name. Source:
- * io.strimzi.kafka.AbstractKubernetesConfigProvider.
+ * the one that the environment variables of the fabric8 client name.
+ * Source: io.strimzi.kafka.AbstractKubernetesConfigProvider.
  */
 import { readFileSync } from 'node:fs';
 import { matchesGlob } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * `skarab broker-api-versions` and `kafka-broker-api-versions.sh`. Source:
- * org.apache.kafka.tools.BrokerApiVersionsCommand.
+ * `skarab broker-api-versions` and `kafka-broker-api-versions.sh`.
+ * Source: org.apache.kafka.tools.BrokerApiVersionsCommand.
  */
 
 import type { KafkaTool } from '../kafka-tool.ts';

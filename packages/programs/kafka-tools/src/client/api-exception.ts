@@ -5,8 +5,8 @@ import { errorText } from '@skarab/command-line';
 import { ApiError } from '@skarab/protocol';
 
 /**
- * The Java exception classes whose names cannot be derived from the name of the error code. Source:
- * org.apache.kafka.common.protocol.Errors.
+ * The Java exception classes whose names cannot be derived from the name of the error code.
+ * Source: org.apache.kafka.common.protocol.Errors.
  */
 const IRREGULAR: Readonly<Record<string, string>> = {
   UNKNOWN_SERVER_ERROR: 'UnknownServerException',

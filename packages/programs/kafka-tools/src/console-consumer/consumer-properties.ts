@@ -1,6 +1,6 @@
 /**
- * Turns the options of the console consumer into properties of a consumer. Source:
- * org.apache.kafka.tools.consumer.ConsoleConsumerOptions.
+ * Turns the options of the console consumer into properties of a consumer.
+ * Source: org.apache.kafka.tools.consumer.ConsoleConsumerOptions.
  */
 import { UsageError } from '@skarab/command-line';
 import { mergedProperties } from '../client-options.ts';

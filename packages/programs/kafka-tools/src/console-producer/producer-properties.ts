@@ -1,6 +1,6 @@
 /**
- * Turns the options of the console producer into properties of a producer. Source:
- * org.apache.kafka.tools.ConsoleProducer.
+ * Turns the options of the console producer into properties of a producer.
+ * Source: org.apache.kafka.tools.ConsoleProducer.
  */
 import { mergedProperties } from '../client-options.ts';
 import { renamedValues } from '../console-tools/renamed-options.ts';

@@ -1,6 +1,6 @@
 /**
- * `skarab share-consume` and `kafka-console-share-consumer.sh`. Source:
- * org.apache.kafka.tools.consumer.ConsoleShareConsumerOptions.
+ * `skarab share-consume` and `kafka-console-share-consumer.sh`.
+ * Source: org.apache.kafka.tools.consumer.ConsoleShareConsumerOptions.
  */
 import { UsageError } from '@skarab/command-line';
 import { FORMATTER_PROPERTY } from '../console-tools/print-options.ts';

@@ -1,6 +1,6 @@
 /**
- * Prints the records of coordinators as JSON. Source:
- * org.apache.kafka.tools.consumer.CoordinatorRecordMessageFormatter.
+ * Prints the records of coordinators as JSON.
+ * Source: org.apache.kafka.tools.consumer.CoordinatorRecordMessageFormatter.
  */
 import { KafkaError, StateError } from '@skarab/base';
 import { groupRecordCodecs, Reader, transactionRecordCodecs } from '@skarab/protocol';

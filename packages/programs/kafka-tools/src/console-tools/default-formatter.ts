@@ -1,6 +1,6 @@
 /**
- * Prints the chosen fields of a record, separated by tabs. Source:
- * org.apache.kafka.tools.consumer.DefaultMessageFormatter.
+ * Prints the chosen fields of a record, separated by tabs.
+ * Source: org.apache.kafka.tools.consumer.DefaultMessageFormatter.
  */
 import { isTrue } from '../client-options.ts';
 import { deserializer } from './deserializers.ts';

@@ -1,6 +1,6 @@
 /**
- * Kafka's Java deserializers, which turn bytes into the strings that Java prints. Source:
- * org.apache.kafka.common.serialization.
+ * Kafka's Java deserializers, which turn bytes into the strings that Java prints.
+ * Source: org.apache.kafka.common.serialization.
  */
 
 import { StateError } from '@skarab/base';

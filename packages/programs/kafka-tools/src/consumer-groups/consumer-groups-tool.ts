@@ -1,6 +1,6 @@
 /**
- * `skarab consumer-groups` and `kafka-consumer-groups.sh`. Source:
- * org.apache.kafka.tools.consumer.group.ConsumerGroupCommand.
+ * `skarab consumer-groups` and `kafka-consumer-groups.sh`.
+ * Source: org.apache.kafka.tools.consumer.group.ConsumerGroupCommand.
  */
 import { UsageError } from '@skarab/command-line';
 import { apiException } from '../client/api-exception.ts';

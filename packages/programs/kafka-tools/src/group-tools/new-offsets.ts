@@ -1,6 +1,6 @@
 /**
- * Computes a group's new offsets from the options --to-earliest, --shift-by and so on. Source:
- * org.apache.kafka.tools.OffsetsUtils.
+ * Computes a group's new offsets from the options --to-earliest, --shift-by and so on.
+ * Source: org.apache.kafka.tools.OffsetsUtils.
  */
 
 import { partitionName, StateError } from '@skarab/base';

@@ -1,6 +1,6 @@
 /**
- * Builds a metadata image from a snapshot, or from a segment of the metadata log. Source:
- * org.apache.kafka.metadata.util.SnapshotFileReader.
+ * Builds a metadata image from a snapshot, or from a segment of the metadata log.
+ * Source: org.apache.kafka.metadata.util.SnapshotFileReader.
  */
 import { decodeMetadataRecord, type MetadataImage, MetadataStateMachine } from '@skarab/metadata';
 import { SegmentFile } from '../segment-file.ts';

@@ -1,6 +1,6 @@
 /**
- * Rates and latencies of written records. This file does no I/O. Source:
- * org.apache.kafka.tools.ProducerPerformance.Stats.
+ * Rates and latencies of written records. This file does no I/O.
+ * Source: org.apache.kafka.tools.ProducerPerformance.Stats.
  */
 const BYTES_PER_MB = 1024 * 1024;
 /** Percentiles are computed from a sample of at most this many latencies. */

@@ -1,6 +1,6 @@
 /**
- * `skarab reassign-partitions` and `kafka-reassign-partitions.sh`. Source:
- * org.apache.kafka.tools.reassign.ReassignPartitionsCommand.
+ * `skarab reassign-partitions` and `kafka-reassign-partitions.sh`.
+ * Source: org.apache.kafka.tools.reassign.ReassignPartitionsCommand.
  */
 import { UsageError } from '@skarab/command-line';
 import { apiException } from '../client/api-exception.ts';

@@ -16,8 +16,8 @@ import { iterateBatches } from '@skarab/records';
 import type { FetchedReplica } from './compare-replicas.ts';
 
 /**
- * With this replica ID, followers also respond to a fetch, not only the leader. Source:
- * org.apache.kafka.common.requests.FetchRequest.
+ * With this replica ID, followers also respond to a fetch, not only the leader.
+ * Source: org.apache.kafka.common.requests.FetchRequest.
  */
 const DEBUGGING_REPLICA_ID = -2;
 /** Limit the version, because later versions of Fetch identify the replica in another field. */

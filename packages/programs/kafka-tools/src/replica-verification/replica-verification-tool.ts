@@ -1,6 +1,6 @@
 /**
- * `skarab replica-verification` and `kafka-replica-verification.sh`. Source:
- * org.apache.kafka.tools.ReplicaVerificationTool.
+ * `skarab replica-verification` and `kafka-replica-verification.sh`.
+ * Source: org.apache.kafka.tools.ReplicaVerificationTool.
  */
 
 import type { KafkaTool } from '../kafka-tool.ts';

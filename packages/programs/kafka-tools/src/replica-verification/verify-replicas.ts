@@ -1,8 +1,8 @@
 /**
  * Fetches partitions from all their replicas and compares the replicas' contents, until the tool is stopped.
  *
- * A broker that does not respond delays the verification of its partitions. Source:
- * org.apache.kafka.tools.ReplicaVerificationTool.
+ * A broker that does not respond delays the verification of its partitions.
+ * Source: org.apache.kafka.tools.ReplicaVerificationTool.
  */
 import { foregroundClock, partitionName, StateError, sleep } from '@skarab/base';
 import { dateFormat } from '@skarab/base/dates';

@@ -1,6 +1,6 @@
 /**
- * Reads records as members of a share group and prints the rates. Source:
- * org.apache.kafka.tools.ShareConsumerPerformance.
+ * Reads records as members of a share group and prints the rates.
+ * Source: org.apache.kafka.tools.ShareConsumerPerformance.
  */
 import { StateError } from '@skarab/base';
 import { Kafka, type ShareConsumer } from '@skarab/client';

@@ -1,6 +1,6 @@
 /**
- * `skarab share-consumer-perf-test` and `kafka-share-consumer-perf-test.sh`. Source:
- * org.apache.kafka.tools.ShareConsumerPerformance.
+ * `skarab share-consumer-perf-test` and `kafka-share-consumer-perf-test.sh`.
+ * Source: org.apache.kafka.tools.ShareConsumerPerformance.
  */
 
 import type { KafkaTool } from '../kafka-tool.ts';

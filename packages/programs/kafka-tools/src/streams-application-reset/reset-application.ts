@@ -1,6 +1,6 @@
 /**
- * Resets the offsets of a Kafka Streams application and deletes its internal topics. Source:
- * org.apache.kafka.tools.StreamsResetter.
+ * Resets the offsets of a Kafka Streams application and deletes its internal topics.
+ * Source: org.apache.kafka.tools.StreamsResetter.
  */
 
 import { KafkaError, StateError } from '@skarab/base';

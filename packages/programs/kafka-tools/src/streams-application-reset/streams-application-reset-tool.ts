@@ -1,6 +1,6 @@
 /**
- * `skarab streams-application-reset` and `kafka-streams-application-reset.sh`. Source:
- * org.apache.kafka.tools.StreamsResetter.
+ * `skarab streams-application-reset` and `kafka-streams-application-reset.sh`.
+ * Source: org.apache.kafka.tools.StreamsResetter.
  */
 import { errorText } from '@skarab/command-line';
 import { checkScenarios } from '../group-tools/group-options.ts';

@@ -1,6 +1,6 @@
 /**
- * `--describe --topology` of `skarab streams-groups`. Source:
- * org.apache.kafka.tools.streams.TopologyDescriptionFormatter.
+ * `--describe --topology` of `skarab streams-groups`.
+ * Source: org.apache.kafka.tools.streams.TopologyDescriptionFormatter.
  */
 import type { StreamsGroupDescription, StreamsTopologyDescription, StreamsTopologyNode } from '@skarab/client';
 import type { StreamsGroupsContext } from './streams-groups-options.ts';

@@ -1,6 +1,6 @@
 /**
- * Reads a topic as a member of a share group and reports each step. Source:
- * org.apache.kafka.tools.VerifiableShareConsumer.
+ * Reads a topic as a member of a share group and reports each step.
+ * Source: org.apache.kafka.tools.VerifiableShareConsumer.
  */
 
 import { type AcknowledgedRecords, Kafka, type ShareRecord, text } from '@skarab/client';

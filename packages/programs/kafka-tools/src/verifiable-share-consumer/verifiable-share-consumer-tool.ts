@@ -1,6 +1,6 @@
 /**
- * `skarab verifiable-share-consumer` and `kafka-verifiable-share-consumer.sh`. Source:
- * org.apache.kafka.tools.VerifiableShareConsumer.
+ * `skarab verifiable-share-consumer` and `kafka-verifiable-share-consumer.sh`.
+ * Source: org.apache.kafka.tools.VerifiableShareConsumer.
  */
 import { UsageError } from '@skarab/command-line';
 import type { KafkaTool } from '../kafka-tool.ts';

@@ -2,8 +2,8 @@
  * The share session between a group member and one broker. The member uses it to acquire records and to acknowledge
  * them.
  *
- * If a request gets no response, a new session is started. Source:
- * org.apache.kafka.clients.consumer.internals.ShareSessionHandler (KIP-932).
+ * If a request gets no response, a new session is started.
+ * Source: org.apache.kafka.clients.consumer.internals.ShareSessionHandler (KIP-932).
  */
 import type { ClusterClient, PartitionLeader } from '@skarab/connections';
 import {

@@ -1,8 +1,8 @@
 /**
  * Assigns followed partitions to fetchers: `num.replica.fetchers` per leader, each with its own connection.
  *
- * A partition belongs to at most one fetcher. Fetchers without partitions are stopped. Source:
- * kafka.server.ReplicaFetcherManager, AbstractFetcherManager.
+ * A partition belongs to at most one fetcher. Fetchers without partitions are stopped.
+ * Source: kafka.server.ReplicaFetcherManager, AbstractFetcherManager.
  */
 
 import { getOrInsert } from '@skarab/base';

@@ -11,8 +11,8 @@
  * - Any other error delays the partition by up to `replica.fetch.backoff.ms`.
  *
  * A partition's part of a response is ignored if its fetch offset or leader epoch has changed since the request was
- * sent. This class gets the time as an argument and sends nothing itself. Its host sends the requests. Source:
- * kafka.server.AbstractFetcherThread, ReplicaFetcherThread.
+ * sent. This class gets the time as an argument and sends nothing itself. Its host sends the requests.
+ * Source: kafka.server.AbstractFetcherThread, ReplicaFetcherThread.
  */
 
 import { backoffMs, CorruptDataError, type LogFields, type Logger, StorageError, toBytes } from '@skarab/base';

@@ -1,6 +1,6 @@
 /**
- * Reads the settings of automatically created topics from the broker's configuration. Source:
- * kafka.server.DefaultAutoTopicCreationManager.
+ * Reads the settings of automatically created topics from the broker's configuration.
+ * Source: kafka.server.DefaultAutoTopicCreationManager.
  */
 import type { BrokerConfig } from '@skarab/config';
 import type { AutoTopicSettings } from './auto-topic-creation.ts';

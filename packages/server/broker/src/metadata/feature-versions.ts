@@ -1,6 +1,6 @@
 /**
- * The supported and finalized feature versions that ApiVersions reports. Source:
- * org.apache.kafka.metadata.KRaftMetadataCache.features.
+ * The supported and finalized feature versions that ApiVersions reports.
+ * Source: org.apache.kafka.metadata.KRaftMetadataCache.features.
  */
 import type { BrokerConfig } from '@skarab/config';
 import {

@@ -1,6 +1,6 @@
 /**
- * Appends the batches of one produce request, and builds its response. Source:
- * kafka.server.KafkaApis.handleProduceRequest.
+ * Appends the batches of one produce request, and builds its response.
+ * Source: kafka.server.KafkaApis.handleProduceRequest.
  */
 import { type Clock, partitionName, TimeSlice, toBytes, ZERO_UUID } from '@skarab/base';
 import type { BatchInspector, Inspection } from '@skarab/log';

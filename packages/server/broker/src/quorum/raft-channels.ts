@@ -1,8 +1,8 @@
 /**
  * Sends raft requests to the other replicas of the metadata log, over one channel per node.
  *
- * This class implements the network interface that `@skarab/raft` requires. Source:
- * org.apache.kafka.raft.KafkaNetworkChannel.
+ * This class implements the network interface that `@skarab/raft` requires.
+ * Source: org.apache.kafka.raft.KafkaNetworkChannel.
  */
 import { KafkaError } from '@skarab/base';
 import type { Address, NodeChannel } from '@skarab/connections';

@@ -1,6 +1,6 @@
 /**
- * Detects transactional produce requests. Source:
- * org.apache.kafka.common.requests.RequestUtils.hasTransactionalRecords.
+ * Detects transactional produce requests.
+ * Source: org.apache.kafka.common.requests.RequestUtils.hasTransactionalRecords.
  */
 import { toBytes } from '@skarab/base';
 import type { TopicProduceData } from '@skarab/protocol';

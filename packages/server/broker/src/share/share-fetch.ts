@@ -3,8 +3,8 @@
  * then reads and acquires them.
  *
  * Records are acquired only when the fetch completes, so other members can acquire them while it waits. A waiting fetch
- * checks again whenever a partition has new records and whenever acquired records are released. Source:
- * kafka.server.share.DelayedShareFetch, ShareFetchUtils.
+ * checks again whenever a partition has new records and whenever acquired records are released.
+ * Source: kafka.server.share.DelayedShareFetch, ShareFetchUtils.
  */
 import { toBytes } from '@skarab/base';
 import type { AcquiredRecords, FetchedRecords } from '@skarab/coordinator';

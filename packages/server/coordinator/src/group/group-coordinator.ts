@@ -2,8 +2,8 @@
  * The group coordinator of one broker. It takes group requests, and returns effects for the host to execute.
  *
  * Each partition of `__consumer_offsets` has one shard. The coordinator routes requests and partition events to the
- * right shard. The package's README lists what the host must do. Source:
- * org.apache.kafka.coordinator.group.GroupCoordinatorService.
+ * right shard. The package's README lists what the host must do.
+ * Source: org.apache.kafka.coordinator.group.GroupCoordinatorService.
  */
 import { assert, type Logger, type Random } from '@skarab/base';
 import { type AlterShareGroupOffsetsRequest, type DeleteShareGroupOffsetsRequest, ErrorCode } from '@skarab/protocol';

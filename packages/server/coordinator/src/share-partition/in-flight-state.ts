@@ -2,8 +2,8 @@
  * The state of one record, or of a batch of records that share one state, including a change that is being persisted.
  *
  * While a change is pending, no other change may start. A pending change ends by being persisted or reverted. Records
- * that were archived because they are gone from the log stay archived. Source:
- * org.apache.kafka.server.share.fetch.InFlightState.
+ * that were archived because they are gone from the log stay archived.
+ * Source: org.apache.kafka.server.share.fetch.InFlightState.
  */
 import { assert } from '@skarab/base';
 import type { AcquisitionLock, AcquisitionLocks } from './acquisition-locks.ts';

@@ -3,8 +3,8 @@
  * (KIP-360), and all earlier producers with that transactional ID are fenced.
  *
  * An open transaction is aborted first; the producer gets CONCURRENT_TRANSACTIONS and retries. When the epochs of the
- * producer ID are exhausted, a new ID replaces it. Source:
- * kafka.coordinator.transaction.TransactionCoordinator.handleInitProducerId.
+ * producer ID are exhausted, a new ID replaces it.
+ * Source: kafka.coordinator.transaction.TransactionCoordinator.handleInitProducerId.
  */
 import { ErrorCode } from '@skarab/protocol';
 import { decided, rejected, type Verdict } from '../runtime/decision.ts';

@@ -2,8 +2,8 @@
  * The log of one partition, as used by the broker and the raft layer.
  *
  * This class is a facade over the functions of this package. Each method first checks that the log directory is online,
- * and reports any storage failure. All methods are synchronous. Source:
- * org.apache.kafka.storage.internals.log.UnifiedLog.
+ * and reports any storage failure. All methods are synchronous.
+ * Source: org.apache.kafka.storage.internals.log.UnifiedLog.
  */
 import { AssertionError, StorageError, type TopicPartition, type Uuid } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';

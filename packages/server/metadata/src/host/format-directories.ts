@@ -3,8 +3,8 @@
  * initial voters and the bootstrap records (KIP-1170). For a release below 4.4, it writes the files of Kafka 4.3
  * instead, so that Kafka 4.3 can still take the directories over.
  *
- * `meta.properties` is written last, so a directory with this file is completely formatted. Source:
- * org.apache.kafka.metadata.storage.Formatter, org.apache.kafka.metadata.properties.MetaPropertiesEnsemble.
+ * `meta.properties` is written last, so a directory with this file is completely formatted.
+ * Source: org.apache.kafka.metadata.storage.Formatter, org.apache.kafka.metadata.properties.MetaPropertiesEnsemble.
  */
 
 import { type Clock, crypto, type Random, randomUuid, StateError, type Uuid } from '@skarab/base';

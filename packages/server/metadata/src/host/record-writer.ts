@@ -3,8 +3,8 @@
  * must not contain records that cannot be replayed.
  *
  * A decision with thousands of records is written over several event-loop turns. The controller makes no other decision
- * until that write has finished, so each decision sees all earlier records. Source:
- * org.apache.kafka.controller.QuorumController (appendRecords).
+ * until that write has finished, so each decision sees all earlier records.
+ * Source: org.apache.kafka.controller.QuorumController (appendRecords).
  */
 import { type Clock, type Logger, nextTurn, StateError } from '@skarab/base';
 import type { ControllerState } from '../core/controller/controller-state.ts';

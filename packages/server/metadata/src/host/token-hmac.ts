@@ -1,6 +1,6 @@
 /**
- * Computes the HMACs of delegation tokens with the platform's cryptography. Source:
- * org.apache.kafka.security.DelegationTokenManager.createHmac.
+ * Computes the HMACs of delegation tokens with the platform's cryptography.
+ * Source: org.apache.kafka.security.DelegationTokenManager.createHmac.
  */
 import { crypto } from '@skarab/base';
 import type { TokenHmac } from '../core/controller/delegation-token-control.ts';

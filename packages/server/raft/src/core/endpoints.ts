@@ -1,6 +1,6 @@
 /**
- * Finds, among a replica's endpoints, the listener that replicas use to reach each other. Source:
- * org.apache.kafka.raft.Endpoints.
+ * Finds, among a replica's endpoints, the listener that replicas use to reach each other.
+ * Source: org.apache.kafka.raft.Endpoints.
  */
 import type { NodeAddress, RequestContext } from './raft-messages.ts';
 import type { VoterEndpoint } from './voter-set.ts';

@@ -3,8 +3,8 @@
  * state machine.
  *
  * The appends of one event-loop turn are staged, flushed together, and then committed. The replica does not recover
- * from a failure of the log. It reports the failure once, and appends nothing more. Source:
- * org.apache.kafka.raft.KafkaRaftClient.
+ * from a failure of the log. It reports the failure once, and appends nothing more.
+ * Source: org.apache.kafka.raft.KafkaRaftClient.
  */
 import { finishInTurns, nextTurn, StateError, StorageError, type Timer, withDeadline } from '@skarab/base';
 import type { DescribeQuorumRequest, DescribeQuorumResponse } from '@skarab/protocol';

@@ -2,8 +2,8 @@
  * The snapshot files in the directory of the metadata log.
  *
  * A snapshot is written under a temporary name and renamed once it is durable. It is renamed again before it is
- * deleted. So after a crash, a file with a snapshot's final name is always complete. Source:
- * org.apache.kafka.snapshot.FileRawSnapshotWriter, Snapshots, KafkaRaftLog.
+ * deleted. So after a crash, a file with a snapshot's final name is always complete.
+ * Source: org.apache.kafka.snapshot.FileRawSnapshotWriter, Snapshots, KafkaRaftLog.
  */
 import { CorruptDataError, type Random, UnknownFormatError } from '@skarab/base';
 import { iterateBatches, type RecordBatch } from '@skarab/records';

@@ -1,6 +1,6 @@
 /**
- * The counters of tiered storage, in total and by topic. Source:
- * org.apache.kafka.storage.log.metrics.BrokerTopicMetrics.
+ * The counters of tiered storage, in total and by topic.
+ * Source: org.apache.kafka.storage.log.metrics.BrokerTopicMetrics.
  */
 import { getOrInsert } from '@skarab/base';
 

@@ -1,6 +1,6 @@
 /**
- * The port for whole segments in remote storage. Source:
- * org.apache.kafka.server.log.remote.storage.RemoteStorageManager.
+ * The port for whole segments in remote storage.
+ * Source: org.apache.kafka.server.log.remote.storage.RemoteStorageManager.
  */
 import { type ByteSource, KafkaError, type Uuid } from '@skarab/base';
 import type { ClosedSegment, SegmentContent } from '@skarab/log';

@@ -1,6 +1,6 @@
 /**
- * Decides from an HTTP response whether its records were delivered, should be retried, or were rejected. Source:
- * RFC 9110.
+ * Decides from an HTTP response whether its records were delivered, should be retried, or were rejected.
+ * Source: RFC 9110.
  */
 
 /**

@@ -1,6 +1,6 @@
 /**
- * The connector that appends values to a file, or to the standard output. Source:
- * org.apache.kafka.connect.file.FileStreamSinkTask.
+ * The connector that appends values to a file, or to the standard output.
+ * Source: org.apache.kafka.connect.file.FileStreamSinkTask.
  */
 import { Buffer } from 'node:buffer';
 import { constants, open } from 'node:fs/promises';

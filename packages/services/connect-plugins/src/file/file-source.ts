@@ -1,6 +1,6 @@
 /**
- * The connector that follows a file, or the standard input, line by line. Source:
- * org.apache.kafka.connect.file.FileStreamSourceTask.
+ * The connector that follows a file, or the standard input, line by line.
+ * Source: org.apache.kafka.connect.file.FileStreamSourceTask.
  */
 import { Buffer } from 'node:buffer';
 import { constants, type FileHandle, open } from 'node:fs/promises';

@@ -1,6 +1,6 @@
 /**
- * The common connector settings, which the worker itself reads from each connector's configuration. Source:
- * ConnectorConfig, SourceConnectorConfig, SinkConnectorConfig.
+ * The common connector settings, which the worker itself reads from each connector's configuration.
+ * Source: ConnectorConfig, SourceConnectorConfig, SinkConnectorConfig.
  */
 import { ConfigError, messageOf, reasonInvalidTopicName } from '@skarab/base';
 import { JavaPattern, type Properties, setting, withoutPrefix } from '@skarab/connector';

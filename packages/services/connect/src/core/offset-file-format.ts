@@ -1,6 +1,6 @@
 /**
- * The offsets file of a standalone worker: a `HashMap<byte[], byte[]>` in Java's serialization. Source:
- * FileOffsetBackingStore.
+ * The offsets file of a standalone worker: a `HashMap<byte[], byte[]>` in Java's serialization.
+ * Source: FileOffsetBackingStore.
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';

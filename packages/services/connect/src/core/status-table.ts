@@ -1,6 +1,6 @@
 /**
- * The statuses of connectors and tasks, and their active topics, as replayed from the status topic. Source:
- * KafkaStatusBackingStore.
+ * The statuses of connectors and tasks, and their active topics, as replayed from the status topic.
+ * Source: KafkaStatusBackingStore.
  */
 import { CorruptDataError, getOrInsert } from '@skarab/base';
 import type { StringRecord } from './config-records.ts';

@@ -1,6 +1,6 @@
 /**
- * Error handling for failed records. A record is retried and reported. Then it is skipped, or the task fails. Source:
- * KIP-298.
+ * Error handling for failed records. A record is retried and reported. Then it is skipped, or the task fails.
+ * Source: KIP-298.
  */
 import { backoffMs, KafkaError, type LogFields, messageOf, sleep } from '@skarab/base';
 import { PermanentError, readSettings, type SettingsOf } from '@skarab/connector';

@@ -3,8 +3,8 @@
  * takes its first entry.
  *
  * A table with capacity c (a power of 2) keeps a key in bucket `spread(hash) & (c - 1)`. Within a bucket, keys stay in
- * insertion order, even when the table grows. A stable sort by bucket therefore gives the iteration order. Source:
- * java.util.HashMap.
+ * insertion order, even when the table grows. A stable sort by bucket therefore gives the iteration order.
+ * Source: java.util.HashMap.
  */
 import { intHashCode, javaHashCode } from './hash-code.ts';
 import { listToText } from './text.ts';

@@ -1,8 +1,8 @@
 /**
  * Tracks a cluster's finalized feature levels, from the ApiVersions responses of its nodes.
  *
- * Nodes learn of changes at different times, so the response with the highest epoch wins. Source:
- * org.apache.kafka.clients.ApiVersions.
+ * Nodes learn of changes at different times, so the response with the highest epoch wins.
+ * Source: org.apache.kafka.clients.ApiVersions.
  */
 import type { ApiVersionsResponse } from '@skarab/protocol';
 

@@ -3,8 +3,8 @@
  *
  * Brokers respond in the order of the requests, so a response belongs to the oldest request in flight. Any other
  * correlation ID means that the two sides are out of step and the connection must be closed.
- * At most `maxInFlight` requests are in flight. This class does no I/O. Source:
- * org.apache.kafka.clients.InFlightRequests.
+ * At most `maxInFlight` requests are in flight. This class does no I/O.
+ * Source: org.apache.kafka.clients.InFlightRequests.
  */
 
 export interface RequestInFlight<Context> {

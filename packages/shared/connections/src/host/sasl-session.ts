@@ -1,8 +1,8 @@
 /**
  * Authenticates a connection with SASL, and reauthenticates it before the server ends the session (KIP-368).
  *
- * While an authentication runs, no other request may be sent. Source:
- * org.apache.kafka.common.security.authenticator.SaslClientAuthenticator.
+ * While an authentication runs, no other request may be sent.
+ * Source: org.apache.kafka.common.security.authenticator.SaslClientAuthenticator.
  */
 import { Buffer } from 'node:buffer';
 import { type Clock, messageOf, TransportError, withDeadline } from '@skarab/base';

@@ -65,8 +65,8 @@ function checkDigest(bytes: Buffer, password: string): void {
 }
 
 /**
- * Decrypts a JKS key by XOR with a stream of digests. Each digest covers the password and the previous digest. Source:
- * sun.security.provider.KeyProtector.
+ * Decrypts a JKS key by XOR with a stream of digests. Each digest covers the password and the previous digest.
+ * Source: sun.security.provider.KeyProtector.
  */
 function decryptKey(protectedKey: Buffer, password: string): Buffer {
   const content = readOctets(readElements(readDer(protectedKey))[1]);

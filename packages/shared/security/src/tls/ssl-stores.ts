@@ -1,6 +1,6 @@
 /**
- * Loads the key store and the trust store that `ssl.*` configurations name. Source:
- * org.apache.kafka.common.security.ssl.DefaultSslEngineFactory.
+ * Loads the key store and the trust store that `ssl.*` configurations name.
+ * Source: org.apache.kafka.common.security.ssl.DefaultSslEngineFactory.
  */
 import type { Buffer } from 'node:buffer';
 import type { X509Certificate } from 'node:crypto';

@@ -4,8 +4,8 @@
  * JVM Kafka takes a POSIX record lock on `.lock`. If the runtime has `node:ffi`, this module takes the same kind of
  * lock with `lockf(3)`. Both Skarab and JVM Kafka see that lock, and it ends with its process. Without `node:ffi`, the
  * file contains the owner's process ID, and the lock of a dead owner is ignored. POSIX locks do not exclude a second
- * owner in the same process, so `heldHere` tracks the locks of this process. Source:
- * org.apache.kafka.server.util.FileLock.
+ * owner in the same process, so `heldHere` tracks the locks of this process.
+ * Source: org.apache.kafka.server.util.FileLock.
  */
 
 import { closeSync, openSync, readFileSync, realpathSync, unlinkSync, writeSync } from 'node:fs';

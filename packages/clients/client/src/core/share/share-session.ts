@@ -335,8 +335,8 @@ export class ShareSession {
   }
 
   /**
-   * Reports the results of acknowledgements. A partition without a result counts as failed. Source:
-   * ShareConsumeRequestManager.handleShareFetchSuccess.
+   * Reports the results of acknowledgements. A partition without a result counts as failed.
+   * Source: ShareConsumeRequestManager.handleShareFetchSuccess.
    */
   #onAcknowledged(sent: ReadonlyMap<string, Types>, results: ReadonlyMap<string, ErrorCode>): void {
     for (const [name, types] of sent) {

@@ -1,6 +1,6 @@
 /**
- * Decides which statuses and errors of the group are fatal for the application. Source:
- * org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status.
+ * Decides which statuses and errors of the group are fatal for the application.
+ * Source: org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status.
  */
 import { KafkaError } from '@skarab/base';
 import type { StreamsGroupHeartbeatResponseStatus } from '@skarab/protocol';

@@ -2,8 +2,8 @@
  * The contract between a consumer group and its partition assignors.
  *
  * Assignors are pure and deterministic. Members, topics and partitions arrive in the iteration order of a JVM
- * coordinator, so that Skarab computes the same assignment as JVM Kafka. Source:
- * org.apache.kafka.coordinator.group.api.assignor (PartitionAssignor, GroupSpec, GroupAssignment).
+ * coordinator, so that Skarab computes the same assignment as JVM Kafka.
+ * Source: org.apache.kafka.coordinator.group.api.assignor (PartitionAssignor, GroupSpec, GroupAssignment).
  */
 import type { Uuid } from '@skarab/base';
 import type { Assignment } from '../consumer/assignment.ts';

@@ -1,8 +1,8 @@
 /**
  * A member of a classic group, with its JoinGroup and SyncGroup requests that are waiting for a response.
  *
- * Protocol metadata and assignments are copied from the request, because request buffers are reused. Source:
- * org.apache.kafka.coordinator.group.classic.ClassicGroupMember.
+ * Protocol metadata and assignments are copied from the request, because request buffers are reused.
+ * Source: org.apache.kafka.coordinator.group.classic.ClassicGroupMember.
  */
 import { assert } from '@skarab/base';
 import {

@@ -2,8 +2,8 @@
  * The messages that consumers of the classic protocol send to each other through the coordinator: subscriptions and
  * assignments, each preceded by its version.
  *
- * A message of an unknown, higher version is read as the highest known version. Source:
- * org.apache.kafka.clients.consumer.internals.ConsumerProtocol.
+ * A message of an unknown, higher version is read as the highest known version.
+ * Source: org.apache.kafka.clients.consumer.internals.ConsumerProtocol.
  */
 import { CorruptDataError } from '@skarab/base';
 import {

@@ -3,8 +3,8 @@
  * and appends the result.
  *
  * A resolution runs as a timer of the shard, so that a group has only one resolution at a time and no resolution
- * outlives its shard. A resolution sees the topics that exist when it starts. Source:
- * org.apache.kafka.coordinator.group.modern.consumer.TopicRegexResolver,
+ * outlives its shard. A resolution sees the topics that exist when it starts.
+ * Source: org.apache.kafka.coordinator.group.modern.consumer.TopicRegexResolver,
  * GroupMetadataManager.handleRegularExpressionsResult.
  */
 import { type Decision, decided, nothing } from '../../runtime/decision.ts';

@@ -2,8 +2,8 @@
  * The topic information of one shard: the cluster image, the hashes of topics, and the groups that subscribe to each
  * topic.
  *
- * The subscriptions are on the timeline, so they are reverted if a write fails. The hashes are only a cache. Source:
- * GroupMetadataManager (metadataImage, topicHashCache, groupsByTopics, onMetadataUpdate).
+ * The subscriptions are on the timeline, so they are reverted if a write fails. The hashes are only a cache.
+ * Source: GroupMetadataManager (metadataImage, topicHashCache, groupsByTopics, onMetadataUpdate).
  */
 import { getOrInsert } from '@skarab/base';
 import type { Timeline } from '../../runtime/timeline.ts';

@@ -8,8 +8,8 @@
  * - For each partition, its index and its sorted racks. Each rack comes with its length.
  *
  * Numbers are little-endian. A string is its UTF-16 code units, followed by their count.
- * A group's hash covers the hashes of its topics, ordered by topic name. It is 0 if the group has no topics. Source:
- * org.apache.kafka.coordinator.group.Utils.computeTopicHash, computeGroupHash.
+ * A group's hash covers the hashes of its topics, ordered by topic name. It is 0 if the group has no topics.
+ * Source: org.apache.kafka.coordinator.group.Utils.computeTopicHash, computeGroupHash.
  */
 import { Buffer } from 'node:buffer';
 import { uuidToBytes } from '@skarab/base';

@@ -1,8 +1,8 @@
 /**
  * Decides OffsetCommit.
  *
- * The request handler has already authorized the topics and checked that they exist (see planOffsetCommit). Source:
- * OffsetMetadataManager.commitOffset.
+ * The request handler has already authorized the topics and checked that they exist (see planOffsetCommit).
+ * Source: OffsetMetadataManager.commitOffset.
  */
 import {
   ErrorCode,

@@ -2,8 +2,8 @@
  * Decides TxnOffsetCommit: the offsets are committed together with their transaction.
  *
  * The handler has authorized the topics and checked that they exist (see planTxnOffsetCommit). Old producers do not
- * identify their member, so the member is optional, and the state of a classic group does not matter. Source:
- * OffsetMetadataManager.commitTransactionalOffset.
+ * identify their member, so the member is optional, and the state of a classic group does not matter.
+ * Source: OffsetMetadataManager.commitTransactionalOffset.
  */
 import {
   ErrorCode,

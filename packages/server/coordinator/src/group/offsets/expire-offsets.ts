@@ -1,8 +1,8 @@
 /**
  * Finds the expired offsets of a group.
  *
- * Offsets of subscribed topics and of open transactions do not expire. Source:
- * OffsetMetadataManager.cleanupExpiredOffsets, OffsetExpirationConditionImpl.
+ * Offsets of subscribed topics and of open transactions do not expire.
+ * Source: OffsetMetadataManager.cleanupExpiredOffsets, OffsetExpirationConditionImpl.
  */
 import type { Group, RetentionBase } from '../group.ts';
 import { type GroupRecord, offsetCommitTombstone } from '../records/group-record.ts';

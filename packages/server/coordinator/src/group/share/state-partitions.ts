@@ -1,8 +1,8 @@
 /**
  * The partitions that have a state at the share coordinator, or whose state is being initialized or deleted.
  *
- * Only partitions with an initialized state are assigned to members. Source:
- * ShareGroup.ShareGroupStatePartitionMetadataInfo, GroupMetadataManager (subscribedTopicsChangeMap,
+ * Only partitions with an initialized state are assigned to members.
+ * Source: ShareGroup.ShareGroupStatePartitionMetadataInfo, GroupMetadataManager (subscribedTopicsChangeMap,
  * initializeShareGroupState, uninitializeShareGroupState, combineInitMaps).
  */
 import type { Uuid } from '@skarab/base';

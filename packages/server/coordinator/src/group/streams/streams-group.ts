@@ -8,8 +8,8 @@
  * - A member's request to shut down the application.
  * - The offsets that members report, and the topology description.
  *
- * As in JVM Kafka, they are lost when the group moves to another coordinator. Source:
- * org.apache.kafka.coordinator.group.streams.StreamsGroup.
+ * As in JVM Kafka, they are lost when the group moves to another coordinator.
+ * Source: org.apache.kafka.coordinator.group.streams.StreamsGroup.
  */
 import type { Uuid } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';

@@ -5,8 +5,8 @@
  *   key 1:  s0 u1 u2 s3            key 2:  s4
  *   needed: s3, s4     =>  offsets below 3 can be deleted
  * ```
- * It tracks the offset of the last snapshot of every key. Source:
- * org.apache.kafka.coordinator.share.ShareCoordinatorOffsetsManager.
+ * It tracks the offset of the last snapshot of every key.
+ * Source: org.apache.kafka.coordinator.share.ShareCoordinatorOffsetsManager.
  */
 import type { Timeline } from '../../runtime/timeline.ts';
 import { TimelineMap } from '../../runtime/timeline-map.ts';

@@ -2,8 +2,8 @@
  * Authorizes by the ACLs in the metadata log.
  *
  * An ACL that denies an operation takes precedence over ACLs that allow it. A resource without any ACL follows the
- * configured default. If a resource has ACLs but none of them allows the operation, the operation is denied. Source:
- * org.apache.kafka.metadata.authorizer.StandardAuthorizer, StandardAuthorizerData; KIP-801, KIP-679, KIP-1276.
+ * configured default. If a resource has ACLs but none of them allows the operation, the operation is denied.
+ * Source: org.apache.kafka.metadata.authorizer.StandardAuthorizer, StandardAuthorizerData; KIP-801, KIP-679, KIP-1276.
  */
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import { type Action, type Authorizer, aclNames, formatPrincipal } from '@skarab/security';

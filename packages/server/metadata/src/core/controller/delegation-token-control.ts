@@ -2,9 +2,9 @@
  * Decides on CreateDelegationToken, RenewDelegationToken and ExpireDelegationToken, and removes expired tokens.
  *
  * Clients identify a token by its HMAC. The HMAC is not stored, so a lookup computes and compares the HMACs of all
- * tokens. Errors are always returned in the response. Source:
- * org.apache.kafka.controller.DelegationTokenControlManager, org.apache.kafka.security.DelegationTokenManager; KIP-48,
- * KIP-373, KIP-900.
+ * tokens. Errors are always returned in the response.
+ * Source: org.apache.kafka.controller.DelegationTokenControlManager, org.apache.kafka.security.DelegationTokenManager;
+ * KIP-48, KIP-373, KIP-900.
  */
 import { crypto, type Random, randomUuid } from '@skarab/base';
 import {

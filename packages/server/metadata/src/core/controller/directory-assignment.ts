@@ -1,8 +1,8 @@
 /**
  * Decides on AssignReplicasToDirs: a broker reports the log directories of its replicas.
  *
- * A replica in an offline directory is removed from the ISR immediately. Source:
- * org.apache.kafka.controller.ReplicationControlManager (handleAssignReplicasToDirs); KIP-858.
+ * A replica in an offline directory is removed from the ISR immediately.
+ * Source: org.apache.kafka.controller.ReplicationControlManager (handleAssignReplicasToDirs); KIP-858.
  */
 import type { Uuid } from '@skarab/base';
 import {

@@ -1,6 +1,6 @@
 /**
- * Encodes and decodes the stored sizes of compressed chunks, in the format of a manifest. Source:
- * io.aiven.kafka.tieredstorage.manifest.index.serde.ChunkSizesBinaryCodec.
+ * Encodes and decodes the stored sizes of compressed chunks, in the format of a manifest.
+ * Source: io.aiven.kafka.tieredstorage.manifest.index.serde.ChunkSizesBinaryCodec.
  */
 import { Buffer } from 'node:buffer';
 import { decompress } from '@skarab/records';

@@ -1,6 +1,6 @@
 /**
- * Maps a Connect schema to the Avro schema that Confluent's converter registers for it. Source:
- * io.confluent.connect.avro.AvroData.
+ * Maps a Connect schema to the Avro schema that Confluent's converter registers for it.
+ * Source: io.confluent.connect.avro.AvroData.
  */
 
 import { shortestFloat } from '@skarab/base/java';

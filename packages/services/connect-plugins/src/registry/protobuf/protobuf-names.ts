@@ -1,6 +1,6 @@
 /**
- * The schema names and parameters with which Confluent's converter represents Protobuf types in Connect. Source:
- * io.confluent.connect.protobuf.ProtobufData.
+ * The schema names and parameters with which Confluent's converter represents Protobuf types in Connect.
+ * Source: io.confluent.connect.protobuf.ProtobufData.
  */
 import { LogicalType, type Schema, type StructSchema } from '@skarab/connector';
 

@@ -2,8 +2,8 @@
  * Parses the messages of SCRAM (RFC 5802, section 7) with Kafka's restrictions: names are ASCII, and there is no
  * channel binding.
  *
- * All parsers return undefined for a malformed message. Source:
- * org.apache.kafka.common.security.scram.internals.ScramMessages.
+ * All parsers return undefined for a malformed message.
+ * Source: org.apache.kafka.common.security.scram.internals.ScramMessages.
  */
 import { Buffer } from 'node:buffer';
 

@@ -2,8 +2,8 @@
  * A Kerberos login that uses the keytab of a JAAS login module. It authenticates clients that connect to this node, and
  * also authenticates this node when it connects to other nodes.
  *
- * The keytab is read at each authentication, so that its keys can be rotated. Source:
- * com.sun.security.auth.module.Krb5LoginModule.
+ * The keytab is read at each authentication, so that its keys can be rotated.
+ * Source: com.sun.security.auth.module.Krb5LoginModule.
  */
 
 import { type Clock, ConfigError, KafkaError, type Logger, type Random } from '@skarab/base';

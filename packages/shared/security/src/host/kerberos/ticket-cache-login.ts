@@ -1,8 +1,8 @@
 /**
  * Logs in with the tickets that kinit has stored, as a login module with `useTicketCache=true` does.
  *
- * The cache is read again for each new service ticket, so running kinit again takes effect without a restart. Source:
- * com.sun.security.auth.module.Krb5LoginModule.
+ * The cache is read again for each new service ticket, so running kinit again takes effect without a restart.
+ * Source: com.sun.security.auth.module.Krb5LoginModule.
  */
 
 import { messageOf, StateError } from '@skarab/base';

@@ -1,6 +1,6 @@
 /**
- * The client side of OAUTHBEARER (RFC 7628). Source:
- * org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslClient.
+ * The client side of OAUTHBEARER (RFC 7628).
+ * Source: org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslClient.
  */
 import { Buffer } from 'node:buffer';
 import { StateError } from '@skarab/base';

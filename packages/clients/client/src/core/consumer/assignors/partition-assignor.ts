@@ -67,8 +67,8 @@ export interface CustomAssignor {
 }
 
 /**
- * Sorts the members. Static members come first, so that they keep their partitions. Source:
- * org.apache.kafka.clients.consumer.internals.AbstractPartitionAssignor.MemberInfo.
+ * Sorts the members. Static members come first, so that they keep their partitions.
+ * Source: org.apache.kafka.clients.consumer.internals.AbstractPartitionAssignor.MemberInfo.
  */
 export function inOrder(members: readonly MemberSubscription[]): MemberSubscription[] {
   const rankOf = ({ instanceId, memberId }: MemberSubscription): string =>
