@@ -190,7 +190,6 @@ export class BatchBuilder {
     writeInt16(bytes, layout.ATTRIBUTES, this.attributes(compression, producer.isTransactional));
     writeInt32(bytes, layout.LAST_OFFSET_DELTA, lastOffset - this.baseOffset);
     writeInt64(bytes, layout.BASE_TIMESTAMP, this.baseTimestamp ?? layout.NO_TIMESTAMP);
-
     writeInt64(bytes, layout.MAX_TIMESTAMP, this.maxTimestamp());
     writeInt64(bytes, layout.PRODUCER_ID, producer.producerId ?? options.producerId ?? layout.NO_PRODUCER_ID);
     writeInt16(

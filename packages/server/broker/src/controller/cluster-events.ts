@@ -77,7 +77,6 @@ class PartitionChanges {
       this.unclean,
       'unclean leader elections: the new leaders were not in sync, so acknowledged records may be lost',
     );
-
     report(
       'warn',
       this.resumed,

@@ -18,7 +18,6 @@ export function addConnectionMetrics(
     'Requests that wait for earlier ones of their connection (RequestQueueSize).',
     queuedRequests,
   );
-
   metrics.collected(
     'kafka_server_socketservermetrics_connections',
     "Open connections by the client's software (connections).",
@@ -31,7 +30,6 @@ export function addConnectionMetrics(
         listener: listenerName,
       })),
   );
-
   metrics.collected(
     'kafka_server_socket_server_metrics_connections_tls_info',
     'Open connections by TLS version and cipher suite (connections).',

@@ -40,7 +40,6 @@ export class ControllerMetrics implements MetadataPublisher {
     gauge('activecontrollercount', '1 on the active controller, 0 elsewhere (ActiveControllerCount).', () =>
       leaderId() === nodeId ? 1 : 0,
     );
-
     gauge('activebrokercount', 'Unfenced brokers (ActiveBrokerCount).', () => brokers(false));
     gauge('fencedbrokercount', 'Fenced brokers (FencedBrokerCount).', () => brokers(true));
     gauge('globaltopiccount', 'Topics in the cluster (GlobalTopicCount).', () => image().topics.byName.size);
@@ -50,7 +49,6 @@ export class ControllerMetrics implements MetadataPublisher {
       'Partitions without a leader (OfflinePartitionsCount).',
       () => partitions().offline,
     );
-
     gauge(
       'preferredreplicaimbalancecount',
       'Partitions that are not led by their preferred replica (PreferredReplicaImbalanceCount).',
@@ -72,7 +70,6 @@ export class ControllerMetrics implements MetadataPublisher {
       'Time since the last applied metadata record was written (LastAppliedRecordLagMs).',
       () => clock.nowMs() - image().provenance.lastContainedLogTimeMs,
     );
-
     gauge(
       'metadataerrorcount',
       'Errors while applying metadata; always 0, because such an error stops the node (MetadataErrorCount).',
@@ -86,7 +83,6 @@ export class ControllerMetrics implements MetadataPublisher {
       [],
       () => [[{}, this.#uncleanElections]],
     );
-
     metrics.summary(
       'kafka_controller_controllereventmanager_eventqueuetimems',
       'Time for which controller operations wait for the event loop, in milliseconds (EventQueueTimeMs).',

@@ -52,7 +52,6 @@ export function addGroupMetrics(
     'Committed offset of a group.',
     ({ offset }) => offset,
   );
-
   byPartition(
     ['kafka_consumergroup_lag', 'kafka_consumergroup_group_lag'],
     'Records after the committed offset of a group.',
@@ -113,7 +112,6 @@ function addStates(metrics: MetricsRegistry, coordinator: GroupMetricsDependenci
         count(({ type, stateName }) => type === 'classic' && stateName === state),
       ]),
   );
-
   metrics.collected(
     'skarab_groups',
     'Groups of every type that this broker coordinates, by state.',

@@ -18,7 +18,6 @@ function addDirectories(metrics: MetricsRegistry, logs: LogManager): void {
     'Log directories that have failed (OfflineLogDirectoryCount).',
     () => logs.directories.describe().filter(({ isOnline }) => !isOnline).length,
   );
-
   metrics.collected(
     'kafka_log_logmanager_logdirectoryoffline',
     '1 for a log directory that has failed, else 0 (LogDirectoryOffline).',
@@ -26,7 +25,6 @@ function addDirectories(metrics: MetricsRegistry, logs: LogManager): void {
     ['logDirectory'],
     () => logs.directories.describe().map(({ path, isOnline }) => [{ logDirectory: path }, isOnline ? 0 : 1] as const),
   );
-
   metrics.gauge(
     'skarab_log_quarantined_directories',
     'Directories named *-stray, with records that were set aside instead of being deleted.',
@@ -57,13 +55,11 @@ function addCleaner(metrics: MetricsRegistry, { cleaner }: LogManager, clock: Cl
     'Bytes written by the last cleanings, in percent of those read (cleaner-recopy-percent).',
     () => own.cleanerRecopyPercent,
   );
-
   gauge(
     'logcleaner_max_buffer_utilization_percent',
     'Highest usage of an offset map in the last cleanings (max-buffer-utilization-percent).',
     () => own.maxBufferUtilizationPercent,
   );
-
   gauge(
     'logcleaner_max_clean_time_secs',
     'Duration of the longest of the last cleanings (max-clean-time-secs).',
@@ -74,7 +70,6 @@ function addCleaner(metrics: MetricsRegistry, { cleaner }: LogManager, clock: Cl
     'Longest time by which a log exceeded max.compaction.lag.ms (max-compaction-delay-secs).',
     () => own.maxCompactionDelaySecs,
   );
-
   gauge(
     'logcleanermanager_max_dirty_percent',
     'Dirty percentage of the dirtiest log at the last check (max-dirty-percent).',

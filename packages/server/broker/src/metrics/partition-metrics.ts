@@ -46,7 +46,6 @@ export function addPartitionMetrics(
     'In-sync replicas of a partition; 0 on followers (InSyncReplicasCount).',
     (one) => (one.isLeader ? one.registration.isr.length : 0),
   );
-
   ofReplicas(
     'cluster_partition_underreplicated',
     '1 on the leader of a partition with replicas out of sync (UnderReplicated).',
@@ -57,7 +56,6 @@ export function addPartitionMetrics(
     '1 on the leader of a partition with fewer in-sync replicas than min.insync.replicas (UnderMinIsr).',
     (one) => Number(sparesOf(one) < 0),
   );
-
   ofReplicas(
     'cluster_partition_atminisr',
     '1 on the leader of a partition with exactly min.insync.replicas in-sync replicas (AtMinIsr).',
@@ -72,7 +70,6 @@ export function addPartitionMetrics(
   metrics.collected('kafka_broker_info', 'Always 1, with the ID of this broker.', 'gauge', ['id'], () => [
     [{ id: String(nodeId) }, 1],
   ]);
-
   metrics.collected('kafka_topic_partitions', 'Partitions of a topic.', 'gauge', ['topic'], function* () {
     for (const topic of replicas.topics())
       if (replicas.get(topic, 0)?.isLeader === true)
@@ -82,7 +79,6 @@ export function addPartitionMetrics(
   ofLeaders('topic_partition_leader_is_preferred', '1 if the leader is the preferred replica, else 0.', (one) =>
     Number(one.registration.leader === one.registration.replicas[0]),
   );
-
   ofLeaders('topic_partition_replicas', 'Replicas of a partition.', (one) => one.registration.replicas.length);
   ofLeaders(
     'topic_partition_in_sync_replica',
@@ -92,7 +88,6 @@ export function addPartitionMetrics(
   ofLeaders('topic_partition_under_replicated_partition', '1 if replicas are out of sync, else 0.', (one) =>
     Number(isUnderReplicated(one)),
   );
-
   ofLeaders(
     'topic_partition_current_offset',
     'Next offset of a partition.',

@@ -38,14 +38,12 @@ export function addQuorumMetrics(
     'ID of the node that this one voted for; -1 if it did not (current-vote).',
     () => quorum().votedId ?? -1,
   );
-
   gauge('current_epoch', 'Epoch of the quorum (current-epoch).', () => quorum().epoch);
   gauge(
     'high_watermark',
     'Offset up to which the metadata log is committed; -1 if unknown (high-watermark).',
     () => quorum().highWatermark ?? -1,
   );
-
   gauge('log_end_offset', 'Next offset of the metadata log (log-end-offset).', () => quorum().logEndOffset);
   gauge('number_of_voters', 'Voters of the quorum (number-of-voters).', () => quorum().voters.size);
   gauge(
@@ -53,7 +51,6 @@ export function addQuorumMetrics(
     'Metadata records appended per second as the leader (append-records-rate).',
     rate(() => quorum().statistics.recordsAppended),
   );
-
   gauge(
     'fetch_records_rate',
     'Metadata records fetched per second from the leader (fetch-records-rate).',

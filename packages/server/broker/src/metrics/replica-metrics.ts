@@ -44,7 +44,6 @@ export function addReplicaMetrics(
     'Partitions that this broker leads with replicas out of sync (UnderReplicatedPartitions).',
     isUnderReplicated,
   );
-
   counted(
     'underminisrpartitioncount',
     'Partitions that this broker leads with fewer in-sync replicas than min.insync.replicas (UnderMinIsrPartitionCount).',
@@ -55,7 +54,6 @@ export function addReplicaMetrics(
     'Partitions that this broker leads with exactly min.insync.replicas in-sync replicas (AtMinIsrPartitionCount).',
     (one) => sparesOf(one) === 0,
   );
-
   counted(
     'reassigningpartitions',
     'Partitions that this broker leads while their replicas are being changed (ReassigningPartitions).',
@@ -80,7 +78,6 @@ export function addReplicaMetrics(
     () => replication.maxLag,
     FETCHER,
   );
-
   metrics.gauge(
     'kafka_server_replicafetchermanager_minfetchrate',
     'Requests per second of the replica fetcher that sends the fewest; 0 without followers (MinFetchRate).',

@@ -32,7 +32,6 @@ export function addRequestPathMetrics(
     'Incremental fetch sessions (NumIncrementalFetchSessions).',
     () => sessions.size,
   );
-
   metrics.collected(
     meterName('server_fetchsessioncache', 'incrementalfetchsessionevictions'),
     'Fetch sessions that were evicted for new ones (IncrementalFetchSessionEvictionsPerSec).',

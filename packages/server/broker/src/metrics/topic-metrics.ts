@@ -28,13 +28,11 @@ export function addTopicMetrics(metrics: MetricsRegistry, replicas: ReplicaSet):
     'Partitions in produce requests, in total and by topic (TotalProduceRequestsPerSec).',
     'produceRequests',
   );
-
   counted(
     'failedproducerequests',
     'Rejected batches, except those that are too large or corrupt or came to the wrong broker (FailedProduceRequestsPerSec).',
     'failedProduceRequests',
   );
-
   counted(
     'totalfetchrequests',
     'Partitions read for fetch requests, in total and by topic (TotalFetchRequestsPerSec).',

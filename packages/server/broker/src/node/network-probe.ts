@@ -52,7 +52,6 @@ export function networkProbe(metrics: MetricsRegistry, listener: string, clock: 
     recentRate(() => accepted.value, monotonicMs),
     labels,
   );
-
   metrics.gauge(
     socketServerName('connection_close_rate'),
     'Connections closed per second (connection-close-rate).',

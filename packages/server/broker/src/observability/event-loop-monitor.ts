@@ -54,7 +54,6 @@ export function watchEventLoop(metrics: MetricsRegistry): () => void {
     `${help} (NetworkProcessorAvgIdlePercent).`,
     idle,
   );
-
   metrics.gauge(HANDLER_IDLE, `${help} (RequestHandlerAvgIdlePercent).`, idle);
   metrics.collected(
     'kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total',

@@ -86,7 +86,6 @@ function addPartitionGauges(metrics: MetricsRegistry, deps: TieringMetricsDepend
     'Bytes of the remote segments that are waiting to be deleted',
     ({ status }) => status.deleteLagBytes,
   );
-
   summed(
     'RemoteDeleteLagSegments',
     'Remote segments that are waiting to be deleted',
@@ -97,7 +96,6 @@ function addPartitionGauges(metrics: MetricsRegistry, deps: TieringMetricsDepend
     'Bytes of the remote segments, before any compression by the store',
     ({ status }) => status.storedBytes,
   );
-
   summed('RemoteLogMetadataCount', 'Remote segments in any state', ({ remote }) => remote?.table.count ?? 0);
   summed(
     'RemoteLogSizeComputationTime',
@@ -157,7 +155,6 @@ function addStore(metrics: MetricsRegistry, deps: TieringMetricsDependencies): v
     upload: stats.uploads,
     delete: stats.deletions,
   }));
-
   counter('bytes', 'Bytes transferred from and to the object store.', 'direction', (stats) => ({
     download: stats.downloadedBytes,
     upload: stats.uploadedBytes,

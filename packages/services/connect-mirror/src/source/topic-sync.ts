@@ -93,7 +93,6 @@ class TopicSync {
       '1 for each topic that is confined to another region or would form a replication cycle',
       () => [...this.#excluded].map(([topic, reason]) => [{ topic, reason }, 1]),
     );
-
     metrics.gauge(
       `${prefix}_unreplicated_partitions`,
       'Partitions that cannot be created in the target',

@@ -22,7 +22,6 @@ export function registerMetrics({ metrics, clock }: ServiceContext, rebalancer: 
     'The bytes that remain to be copied.',
     ({ progress }) => progress.bytes - progress.copiedBytes,
   );
-
   ofExecution('seconds_left', 'The estimated time until the execution ends.', ({ leftMs }) => leftMs / 1000);
   ofExecution('throttle_bytes_per_second', 'The current replication throttle.', ({ throttle }) => throttle);
   metrics.collected(`${PREFIX}executions_total`, 'Executions that this instance has ended.', 'counter', ['state'], () =>
@@ -39,7 +38,6 @@ export function registerMetrics({ metrics, clock }: ServiceContext, rebalancer: 
   metrics.collected(`${PREFIX}anomaly`, 'It is 1 for each current anomaly.', 'gauge', ['kind', 'subject'], () =>
     monitor.anomalies.reported.map(({ finding: { kind, subject } }) => [{ kind, subject }, 1]),
   );
-
   metrics.collected(
     `${PREFIX}webhook_failures_total`,
     'Requests to the webhook that have failed.',
