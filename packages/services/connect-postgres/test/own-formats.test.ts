@@ -40,7 +40,7 @@ test('an offset has its frozen format, and a newer version is rejected', () => {
   const stream = new ChangeStream(capture, new RecordFactory(capture.settings, 'run'), start);
   watch.update(CATALOG);
   stream.tables.set(1, tableWith(capture));
-  stream.provenance = { system_id: '7000', timeline: 2, table_states: watch.encode() };
+  stream.walIdentity = { system_id: '7000', timeline: 2, table_states: watch.encode() };
   stream.snapshotFields = pendingSnapshots().offsetFields();
   stream.accept({ kind: 'BEGIN', xid: 8, lsn: 20n, commitLsn: 40n, commitTimeUs: 1n }, items);
   stream.accept(insert(20, '1', 'a'), items);

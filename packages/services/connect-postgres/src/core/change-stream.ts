@@ -28,7 +28,7 @@
 import { DataError, type SourceItem, type SourceKey, type SourcePosition } from '@skarab/connector';
 import type { CaptureConfig } from './capture.ts';
 import { formatLsn, type Lsn } from './lsn.ts';
-import { compact, type Provenance, type ResumePoint, recordsSent } from './offset.ts';
+import { compact, type WalIdentity, type ResumePoint, recordsSent } from './offset.ts';
 import type { Begin, LogicalMessage, Message, RowChange, Truncate } from './pgoutput.ts';
 import { type DraftRecord, type RecordFactory, type SourceInfo, sequenceStartOf, timeOf } from './record-factory.ts';
 import type { Table } from './table.ts';
@@ -75,7 +75,7 @@ export class ChangeStream {
   /** The snapshot state, as extra fields that are added to every source offset. */
   snapshotFields: SourceKey | undefined;
   /** The database and the tables that the offsets belong to, as extra fields of every source offset. */
-  provenance: Provenance | undefined;
+  walIdentity: WalIdentity | undefined;
   /**
    * The rows that a resumed initial snapshot has not delivered yet. While this field is set, the stream skips writes to
    * those rows.
@@ -142,8 +142,8 @@ export class ChangeStream {
       lsn_commit: lsn,
       lsn,
       ts_usec: compact(this.#records.now.us),
-      ...this.provenance,
-      ...(this.provenance && { last_commit: this.#anchor }),
+      ...this.walIdentity,
+      ...(this.walIdentity && { last_commit: this.#anchor }),
       ...this.snapshotFields,
     };
     return { sourcePartition: this.#records.partition, sourceOffset };
@@ -352,10 +352,10 @@ export class ChangeStream {
       ts_usec: transaction.timeUs,
     };
     // This runs for every change, and assignments are several times faster than a spread.
-    if (this.provenance !== undefined) {
-      offset['system_id'] = this.provenance.system_id;
-      offset['timeline'] = this.provenance.timeline;
-      offset['table_states'] = this.provenance.table_states;
+    if (this.walIdentity !== undefined) {
+      offset['system_id'] = this.walIdentity.system_id;
+      offset['timeline'] = this.walIdentity.timeline;
+      offset['table_states'] = this.walIdentity.table_states;
       offset['last_commit'] = this.#anchor;
     }
     if (!hasSeveralRecords && transaction.counts === undefined && this.snapshotFields === undefined) return offset;

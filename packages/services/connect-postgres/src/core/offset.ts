@@ -34,7 +34,7 @@ export interface ResumePoint {
 }
 
 /** The offset fields that say which WAL an LSN belongs to, and what the captured tables were. Debezium ignores them. */
-export interface Provenance {
+export interface WalIdentity {
   readonly system_id: string;
   /** Null on a standby, whose timeline can change while it streams. */
   readonly timeline: number | null;

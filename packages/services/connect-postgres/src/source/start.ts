@@ -174,7 +174,7 @@ async function openStream(
     walEnd,
   });
   monitor.onChanged = (states) => {
-    stream.provenance = {
+    stream.walIdentity = {
       system_id: wal.systemId,
       timeline: end![1] === 't' ? null : wal.timeline,
       table_states: states,

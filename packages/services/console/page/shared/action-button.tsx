@@ -7,7 +7,7 @@ import type { ComponentChildren } from 'preact';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { events, isInDoubt, type RequestError, toRequestError } from './api.ts';
 import { ClusterName } from './cluster-name.tsx';
-import { Difference, type Texts } from './difference.tsx';
+import { Difference, type Comparison } from './difference.tsx';
 import { type Values, valuesOf } from './fields.tsx';
 import { useIsWritable } from './session.ts';
 import { Alert } from './states.tsx';
@@ -33,7 +33,7 @@ interface ActionButtonProps {
   /** The form fields of the dialog. */
   readonly children?: ComponentChildren;
   /** Returns the state before and after the action, whose difference the dialog shows. It may throw for bad entries. */
-  readonly diff?: ((values: Values) => Texts) | undefined;
+  readonly diff?: ((values: Values) => Comparison) | undefined;
   /**
    * Performs the action, and resolves with the sentence to show as a notification. `signal` is aborted when the dialog
    * closes.
@@ -120,7 +120,7 @@ function Dialog({ onClose, ...props }: ActionButtonProps & { onClose(): void }) 
 }
 
 /** Follows the entries of the form that contains it. */
-function Changes({ diff }: { diff(values: Values): Texts }) {
+function Changes({ diff }: { diff(values: Values): Comparison }) {
   const section = useRef<HTMLElement>(null);
   const [values, setValues] = useState<Values>();
   useLayoutEffect(() => {

@@ -5,7 +5,7 @@ import { Code } from './layout.tsx';
 const TIMEOUT_MS = 1000;
 const CONTEXT_LINES = 2;
 
-export interface Texts {
+export interface Comparison {
   readonly before: string;
   readonly after: string;
 }
@@ -13,7 +13,7 @@ export interface Texts {
 type Settings = Readonly<Record<string, string | number | null | undefined>>;
 
 /** Returns a line for each setting that differs. It quotes a value whose whitespace could not be seen otherwise. */
-export function changedSettings(before: Settings, after: Settings): Texts {
+export function changedSettings(before: Settings, after: Settings): Comparison {
   const names = Object.keys({ ...before, ...after }).filter((name) => (before[name] ?? null) !== (after[name] ?? null));
   const textOf = (value: string): string => (/\p{Cc}|^\s|\s$|^$/u.test(value) ? JSON.stringify(value) : value);
   const linesOf = (settings: Settings): string =>
@@ -29,7 +29,7 @@ function shortened(text: string): string {
 }
 
 /** With `isBrief`, it shows only the unchanged lines that are near a change. */
-export function Difference({ before, after, isBrief }: Texts & { readonly isBrief?: boolean }) {
+export function Difference({ before, after, isBrief }: Comparison & { readonly isBrief?: boolean }) {
   const parts = useMemo(() => diffLines(before, after, { timeout: TIMEOUT_MS }), [before, after]);
   if (parts === undefined) return <p>These versions differ too much to be compared.</p>;
   return (
