@@ -44,7 +44,9 @@ function rule(apiKey: number, needs: AccessRule['needs'], fields: AccessRule['fi
   return { apiKey, needs, fields, ...options };
 }
 
-const [TOPIC, BROKER, GROUP] = [2, 4, 32];
+const TOPIC = 2;
+const BROKER = 4;
+const GROUP = 32;
 const inT = { name: 't', partitions: [0] };
 const member = { groupId: 'g', memberId: 'm', generationId: 1 };
 const modernMember = { groupId: 'g', memberId: 'AAAAAAAAAAAAAAAAAAAAAQ', memberEpoch: 5 };

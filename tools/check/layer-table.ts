@@ -74,7 +74,8 @@ export const layers: Readonly<Record<string, Layer>> = {
 
 /** Returns why the package in the directory `from` must not import the one in `to`, or undefined if it may. */
 export function forbiddenImport(from: string, to: string): string | undefined {
-  const [importer, imported] = [layers[from], layers[to]];
+  const importer = layers[from];
+  const imported = layers[to];
   if (importer === undefined || imported === undefined) return undefined;
   if (!mayMeet(groupOf(from), groupOf(to))) return `${from} may not import from the package group of ${to}`;
   if (imported.layer < importer.layer) return undefined;

@@ -21,7 +21,8 @@ const WORD = /(?:`[^`]+`|\[[^\]]+\]\(|\S)+/g;
 /** Returns the lines of a text, wrapped at `width` columns. */
 export function wrapProse(lines: readonly string[], width: number): string[] {
   const wrapped: string[] = [];
-  let [isInFence, isInExample] = [false, false];
+  let isInFence = false;
+  let isInExample = false;
 
   for (let start = 0; start < lines.length; ) {
     const line = lines[start]!;

@@ -22,7 +22,8 @@ export interface Rule {
 
 export function parseRules(text: string): Rule[] {
   const rules: Rule[] = [];
-  let [file, test] = ['', ''];
+  let file = '';
+  let test = '';
   for (const paragraph of text.trimEnd().split('\n\n')) {
     const lines = paragraph.split('\n').map((line) => line.trim());
     if (!paragraph.startsWith(' ')) {

@@ -29,7 +29,8 @@ export function copyManual(root: string, readme: string, target: string, edit = 
     });
 
   for (const path of paths) {
-    const [from, to] = [join(root, path), join(target, placeOf(path))];
+    const from = join(root, path);
+    const to = join(target, placeOf(path));
     if (statSync(from).isDirectory()) {
       for (const name of readdirSync(from)) if (name !== 'node_modules') paths.add(join(path, name));
     } else if (path.endsWith('.md')) {

@@ -5,7 +5,8 @@ import type { Declaration } from './public-api.ts';
 export function renderPage(library: string, api: readonly Declaration[]): string {
   const namesOf = (isExported: boolean): string[] =>
     [...new Set(api.filter((one) => one.isExported === isExported).map(({ name }) => name))].sort(byName);
-  const [exported, parts] = [namesOf(true), namesOf(false)];
+  const exported = namesOf(true);
+  const parts = namesOf(false);
 
   // Headings that differ only in case get numbered anchors.
   const names = [...exported, ...parts];

@@ -23,7 +23,8 @@ export function readPublicNames(root: string): string[] {
 
 /** Returns the list with the new names added, and a fault for each listed name that no longer exists. */
 export function revisePublicNames(list: string, names: readonly string[]): { list: string; faults: string[] } {
-  const [listed, present] = [new Set(list.split('\n').filter(Boolean)), new Set(names)];
+  const listed = new Set(list.split('\n').filter(Boolean));
+  const present = new Set(names);
   const advice = `If docs/compatibility.md allows that, add a changeset, and delete its line from ${PUBLIC_NAMES}.`;
   return {
     list: `${[...listed.union(present)].sort().join('\n')}\n`,

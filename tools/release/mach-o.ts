@@ -17,8 +17,9 @@ const PAGE_BYTES = 1 << PAGE_SHIFT;
 /** The memory page size on Apple silicon. */
 const SEGMENT_ALIGNMENT = 16_384;
 const HASH_BYTES = 32;
-/** A super blob with one entry, and a code directory of version 0x20400. */
-const [SUPER_BLOB_BYTES, DIRECTORY_BYTES] = [20, 88];
+// A super blob with one entry, and a code directory of version 0x20400.
+const SUPER_BLOB_BYTES = 20;
+const DIRECTORY_BYTES = 88;
 /** CS_ADHOC and CS_LINKER_SIGNED, with which `codesign` replaces the signature without `--force`. */
 const FLAGS = 0x20002;
 
@@ -59,7 +60,8 @@ export function signedAdHoc(unsigned: Buffer, identifier: string): Buffer {
   // The checksums cover the header, so it changes first. The signature is the end of the segment __LINKEDIT.
   writeWords(16, [file.readUInt32LE(16) + 1, file.readUInt32LE(20) + COMMAND_BYTES], 'LE');
   writeWords(commandAt, [LC_CODE_SIGNATURE, COMMAND_BYTES, codeSize, signatureSize], 'LE');
-  const [text, linkEdit] = [segments.get('__TEXT')!, segments.get('__LINKEDIT')!];
+  const text = segments.get('__TEXT')!;
+  const linkEdit = segments.get('__LINKEDIT')!;
   const linkEditSize = file.length - Number(file.readBigUInt64LE(linkEdit + 40));
   file.writeBigUInt64LE(BigInt(aligned(linkEditSize, SEGMENT_ALIGNMENT)), linkEdit + 32);
   file.writeBigUInt64LE(BigInt(linkEditSize), linkEdit + 48);

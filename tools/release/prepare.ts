@@ -44,7 +44,8 @@ console.log(`Building the charts for ${destinations.image}`);
 await buildCharts(directory, destinations.image);
 
 console.log('Building the npm packages');
-const [bundle, tarballs] = [join(scratch.path, 'bundle'), join(scratch.path, 'npm')];
+const bundle = join(scratch.path, 'bundle');
+const tarballs = join(scratch.path, 'npm');
 await buildBundle(bundle);
 execFileSync(process.execPath, [join(root, 'tools/pack/main.ts'), tarballs, bundle, destinations.repository]);
 const packages = [...new Set(Object.keys(PUBLISHED).flatMap(withDependencies))].map((name) => {

@@ -18,7 +18,8 @@ const TIMEOUT_MS = 600_000;
  */
 function launcherOf(target: Target): string[] | undefined {
   if (target === targetNamed()) return [];
-  const [qemu, libraries] = [`qemu-${GNU_NAMES[target.arch]}`, `/usr/${GNU_NAMES[target.arch]}-linux-gnu`];
+  const qemu = `qemu-${GNU_NAMES[target.arch]}`;
+  const libraries = `/usr/${GNU_NAMES[target.arch]}-linux-gnu`;
   const hasLibraries = ['libstdc++.so.6', 'libatomic.so.1'].every((name) => existsSync(join(libraries, 'lib', name)));
   if (target.platform !== 'linux' || !hasLibraries || spawnSync(qemu, ['--version']).status !== 0) return undefined;
   return [qemu, '-L', libraries];

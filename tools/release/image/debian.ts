@@ -85,7 +85,8 @@ function filesBelow(directory: string): string[] {
 
 /** As on an installed Debian, /bin and /lib are links into /usr. */
 function entryOf(directory: string, name: string): Entry {
-  const [file, path] = [join(directory, name), name.replace(/^(?=(bin|lib|lib64)\/)/, 'usr/')];
+  const file = join(directory, name);
+  const path = name.replace(/^(?=(bin|lib|lib64)\/)/, 'usr/');
   const stats = lstatSync(file);
   if (stats.isSymbolicLink()) return { path, mode: 0o777, link: readlinkSync(file) };
   return { path, mode: stats.mode & 0o100 ? 0o755 : 0o644, file };

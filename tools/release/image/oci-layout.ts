@@ -61,7 +61,9 @@ export class OciLayout {
   /** Without `gzipLevel`, the layer is not compressed. */
   async addLayer(entries: readonly Entry[], gzipLevel?: number): Promise<Layer> {
     const partial = join(this.#directory, `layer-${this.#layerCount++}`);
-    const [plain, packed, output] = [createHash('sha256'), createHash('sha256'), createWriteStream(partial)];
+    const plain = createHash('sha256');
+    const packed = createHash('sha256');
+    const output = createWriteStream(partial);
     if (gzipLevel === undefined) await pipeline(tarOf(entries), hashing(plain), output);
     else {
       const gzip = createGzip({ level: gzipLevel, chunkSize: 1024 * 1024 });

@@ -29,7 +29,8 @@ export async function addCharts(release: Release, repository: string, key: PgpKe
     }
 
     // `helm package --sign` would pack the chart again, and so change the checksum that SHA256SUMS has.
-    const [chart, statement] = [join(added, name), join(scratch, 'provenance.txt')];
+    const chart = join(added, name);
+    const statement = join(scratch, 'provenance.txt');
     copyFileSync(join(release.directory, name), chart);
     const metadata = (await run('helm', ['show', 'chart', chart])).trim();
     writeFileSync(statement, `${metadata}\n\n...\nfiles:\n  ${name}: sha256:${checksum}\n`);

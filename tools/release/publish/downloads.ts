@@ -44,7 +44,8 @@ export async function planDownloads(release: Release, key: PgpKey, scratch: stri
   }
 
   // Two signatures of one file differ, so a published one is verified instead of compared.
-  const [signature, signed] = [join(scratch, SIGNATURE), join(directory, 'SHA256SUMS')];
+  const signature = join(scratch, SIGNATURE);
+  const signed = join(directory, 'SHA256SUMS');
   if (assetNamed(SIGNATURE) === undefined) {
     const sign = (): Promise<string> => key.gpg('--armor', '--output', signature, '--detach-sign', signed);
     uploads.push({ title: `sign and upload ${SIGNATURE}`, run: () => sign().then(() => upload(signature)) });

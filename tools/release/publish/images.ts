@@ -28,7 +28,8 @@ export async function planImages(release: Release, key: CosignKey, scratch: stri
   await run('skopeo', ['login', ...credentials, repository.split('/')[0]!], { env, input });
   const listed = await unlessMissing(skopeo('list-tags', `docker://${repository}`), NOT_FOUND);
   const movesLatest = isLatest(release.version, JSON.parse(listed ?? '{}').Tags ?? []);
-  const [uploads, announcements]: [Step[], Step[]] = [[], []];
+  const uploads: Step[] = [];
+  const announcements: Step[] = [];
 
   for (const { name, archive, digest } of release.images) {
     const tag = name.split(':').at(-1)!;

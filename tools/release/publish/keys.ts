@@ -21,7 +21,8 @@ export interface CosignKey {
 
 /** Imports the key below `scratch`. Its agent ends when that directory is removed. */
 export async function loadPgpKey(scratch: string): Promise<PgpKey> {
-  const [home, keyring] = [join(scratch, 'gnupg'), join(scratch, 'skarab.gpg')];
+  const home = join(scratch, 'gnupg');
+  const keyring = join(scratch, 'skarab.gpg');
   const common = ['--homedir', home, '--batch', '--yes'];
   const gpg = (...args: readonly string[]): Promise<string> =>
     run('gpg', [...common, '--pinentry-mode', 'loopback', '--passphrase-fd', '0', '--digest-algo', 'SHA512', ...args], {

@@ -12,10 +12,8 @@ function checkWorkflow({ destinations, commit }: Release): void {
   const { ACTIONS_ID_TOKEN_REQUEST_URL, GITHUB_SERVER_URL, GITHUB_REPOSITORY, GITHUB_SHA } = process.env;
   if (!ACTIONS_ID_TOKEN_REQUEST_URL)
     throw new Error("npm's provenance needs a job of GitHub Actions with the permission id-token: write.");
-  const [running, built] = [
-    `${GITHUB_SERVER_URL}/${GITHUB_REPOSITORY}@${GITHUB_SHA}`,
-    `${destinations.repository}@${commit}`,
-  ];
+  const running = `${GITHUB_SERVER_URL}/${GITHUB_REPOSITORY}@${GITHUB_SHA}`;
+  const built = `${destinations.repository}@${commit}`;
   if (running !== built) throw new Error(`npm would attest ${running}, but the release was built from ${built}.`);
 }
 

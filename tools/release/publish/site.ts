@@ -81,10 +81,8 @@ export async function planSite(release: Release, pgp: PgpKey, cosign: CosignKey,
     announcements.push({ title, run: () => git(clone, 'push') });
   }
 
-  const [url, index] = [
-    `${destinations.site}/charts/index.yaml`,
-    readFileSync(join(clone, 'charts/index.yaml'), 'utf8'),
-  ];
+  const url = `${destinations.site}/charts/index.yaml`;
+  const index = readFileSync(join(clone, 'charts/index.yaml'), 'utf8');
   if (announcements.length > 0 || !(await serves(url, index)))
     announcements.push({ title: `deploy ${destinations.site}`, run: () => deploy(release, url, index) });
   return { uploads: [], announcements };

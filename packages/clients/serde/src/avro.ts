@@ -38,7 +38,8 @@ export function avro<T = unknown>(options: AvroOptions): Serde<T> {
     definition: async () => definition,
     writer: (parsed) => ({ write: payloadWriter(ofType('AVRO', parsed), logicalTypes) }),
     reader: (written, own = written) => {
-      const [writer, reader] = [ofType('AVRO', written), ofType('AVRO', own)];
+      const writer = ofType('AVRO', written);
+      const reader = ofType('AVRO', own);
       if (isBytes(writer) && isBytes(reader)) return (bytes, at) => Buffer.from(bytes.subarray(at)) as T;
       // Equal schemas need no resolution.
       const isSame = writer.completeText() === reader.completeText();

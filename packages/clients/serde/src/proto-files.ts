@@ -30,7 +30,8 @@ export class ProtoFiles {
     );
 
     for (const [path, text] of texts) {
-      const [seen, references] = [new Set([path]), [] as NamedSchema[]];
+      const seen = new Set([path]);
+      const references = [] as NamedSchema[];
       const add = (name: string): void => {
         if (seen.has(name) || !texts.has(name)) return;
         seen.add(name);

@@ -35,7 +35,8 @@ export function remoteLogMetadataText(value: Uint8Array): string {
       `Could not deserialize metadata record due to unknown frame version ${frameVersion}(only frame version 1 is supported)`,
     );
 
-  const [type, version] = [reader.unsignedVarint(), reader.unsignedVarint()];
+  const type = reader.unsignedVarint();
+  const version = reader.unsignedVarint();
 
   switch (type) {
     case StorageRecordType.REMOTE_LOG_SEGMENT_METADATA_RECORD: {

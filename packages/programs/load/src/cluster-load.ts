@@ -120,6 +120,9 @@ async function deleteTopic(options: ClusterLoadOptions, name: string): Promise<v
 }
 
 function collectResults(load: Results['load'], { requests, bytes, seconds, latencies }: RawLoadResult): Results {
-  const [p50Ms, p99Ms, p999Ms, maxMs] = [latencies.at(0.5), latencies.at(0.99), latencies.at(0.999), latencies.at(1)];
+  const p50Ms = latencies.at(0.5);
+  const p99Ms = latencies.at(0.99);
+  const p999Ms = latencies.at(0.999);
+  const maxMs = latencies.at(1);
   return { load, requests, bytes, seconds, p50Ms, p99Ms, p999Ms, maxMs };
 }

@@ -274,7 +274,8 @@ export class TestBroker extends Inspector implements AsyncDisposable {
   /** Stops the broker and discards its data. */
   close(): Promise<void> {
     return this.#inTurn(async () => {
-      const [node, registry] = [this.#node, this.#registry];
+      const node = this.#node;
+      const registry = this.#registry;
       this.#node = undefined;
       this.#registry = undefined;
       await registry?.close();

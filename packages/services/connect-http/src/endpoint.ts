@@ -18,7 +18,8 @@ const MAX_WAIT_MS = 10_000;
 const MAX_TOKEN_RESPONSE_SIZE = 1 << 20;
 
 function buildTokenRequest(values: HttpSettings): TokenRequest {
-  const [id, secret] = [values['oauth2.client.id'], values['oauth2.client.secret']];
+  const id = values['oauth2.client.id'];
+  const secret = values['oauth2.client.secret'];
   const isInForm = values['oauth2.client.authorization.mode'] === 'URL';
   return {
     url: values['oauth2.access.token.url']!,
@@ -129,10 +130,8 @@ export class Endpoint {
       this.#tokens.forget();
       response = await this.#send(body);
     }
-    const [outcome, reason] = [
-      classifyStatus(response.status),
-      `${this.#name} responded with the status ${response.status}`,
-    ];
+    const outcome = classifyStatus(response.status);
+    const reason = `${this.#name} responded with the status ${response.status}`;
     if (outcome === 'misconfigured')
       throw new Error(`${reason}. Check http.url, the authorization and the headers. Redirects are not followed.`);
     if (outcome === 'delivered') return undefined;

@@ -28,8 +28,9 @@ import { Assignment } from './write/assignment.ts';
 import { type SinkDependencies, TableSink } from './write/table-sink.ts';
 import type { TaskContext } from './write/task-context.ts';
 
-/** Records can name any number of tables and partitions. Beyond these limits, the task commits early. */
-const [MAX_TABLES, MAX_BATCH_FILES] = [1000, 5000];
+// Records can name any number of tables and partitions. Beyond these limits, the task commits early.
+const MAX_TABLES = 1000;
+const MAX_BATCH_FILES = 5000;
 /** The commit interval after a failed commit. */
 const RETRY_MS = 5000;
 
@@ -52,7 +53,8 @@ export class IcebergSinkTask implements SinkTask {
 
   constructor(context: TaskContext, catalog: Catalog, clusterId: string) {
     const { settings, metrics } = context;
-    const [routing, cdcField] = [routingOf(context), settings['iceberg.tables.cdc-field'] || null];
+    const routing = routingOf(context);
+    const cdcField = settings['iceberg.tables.cdc-field'] || null;
     this.#context = context;
     this.#catalog = catalog;
     this.#route = createRouter(routing);

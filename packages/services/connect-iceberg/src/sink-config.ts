@@ -42,8 +42,9 @@ const ANY = setting.string('');
 /** These configure the coordinator of Iceberg's sink, or tune its clients. None of them changes a table. */
 const NEEDLESS =
   /^iceberg\.(catalog$|control\.|coordinator|kafka\.|connect\.group-id$|catalog\.(cache|http-client\.(?!proxy)|token-(refresh|exchange)-enabled$|rest-metrics-|s3\.(multipart\.|retry\.|staging-dir$|sse\.md5$)))/;
-/** A new table keeps the snapshots of 100 commit intervals, within these limits. Every commit rewrites their list. */
-const [MIN_HISTORY_MS, MAX_HISTORY_MS] = [3_600_000, 5 * 86_400_000];
+// A new table keeps the snapshots of 100 commit intervals, within these limits. Every commit rewrites their list.
+const MIN_HISTORY_MS = 3_600_000;
+const MAX_HISTORY_MS = 5 * 86_400_000;
 
 export const upserts = ({ settings }: Context): boolean =>
   settings['iceberg.tables.upsert-mode-enabled'] || Boolean(settings['iceberg.tables.cdc-field']);

@@ -35,10 +35,8 @@ const NO_PREFIX = new Uint8Array(0);
  */
 export function avroEncoder(schema: Schema | undefined, mapping: AvroMapping = {}): AvroEncoder {
   const schemaText = avroSchemaText(schema, mapping);
-  const [write, output] = [
-    new AvroWriterCompiler(mapping).compile(schema, validated(schemaText).root),
-    new AvroOutput(),
-  ];
+  const write = new AvroWriterCompiler(mapping).compile(schema, validated(schemaText).root);
+  const output = new AvroOutput();
   return {
     schemaText,
     encode(value) {

@@ -47,7 +47,8 @@ export class S3SinkTask implements SinkTask {
     release: () => void,
   ) {
     const { settings, name, clock, logger, metrics } = context;
-    let [fileCount, byteCount] = [0, 0];
+    let fileCount = 0;
+    let byteCount = 0;
     this.#context = context;
     this.#layout = layout;
     this.#release = release;

@@ -33,10 +33,8 @@ export function objectSink(openStore: OpenStore): SinkConnector<typeof s3Setting
       const [problem] = findProblems(settings);
       if (problem !== undefined) throw new ConfigError(problem.setting, null, '', problem.message);
       const partitioner = new Partitioner(settings);
-      const [{ S3SinkTask }, { openFormats }] = [
-        await import('./s3-sink-task.ts'),
-        await import('./formats/formats.ts'),
-      ];
+      const { S3SinkTask } = await import('./s3-sink-task.ts');
+      const { openFormats } = await import('./formats/formats.ts');
       const { formats, release } = await openFormats(context);
       return new S3SinkTask(context, await openStore(context), { settings, partitioner, formats }, release);
     },

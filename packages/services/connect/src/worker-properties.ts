@@ -128,7 +128,8 @@ function parseListeners(given: Properties, environment: ServiceEnvironment) {
       if (/^\s*(https?:\/\/\S+)?\s*$/i.test(url)) return url.trim() || [];
       throw new ConfigError(name, url, 'must be addresses such as http://0.0.0.0:8083 or https://0.0.0.0:8443');
     });
-  const [urls, adminUrls] = [urlsIn('listeners'), urlsIn('admin.listeners')];
+  const urls = urlsIn('listeners');
+  const adminUrls = urlsIn('admin.listeners');
   const isSecure = (url = ''): boolean => /^https/i.test(url);
 
   const optionsOf = (url: string | undefined, isAdmin = false) => {

@@ -59,7 +59,8 @@ export async function writeContainer(
   chunks: readonly Chunk[],
   { clock, random }: { readonly clock: Clock; readonly random: Random },
 ): Promise<Uint8Array[]> {
-  const [marker, entries] = [random.bytes(SYNC_MARKER_SIZE), Object.entries(metadata)];
+  const marker = random.bytes(SYNC_MARKER_SIZE);
+  const entries = Object.entries(metadata);
   const parts = [MAGIC, long(entries.length), ...entries.flat().flatMap(string), long(0), marker];
   for (const { bytes, rowCount } of chunks.filter((chunk) => chunk.rowCount > 0)) {
     const block = await COMPRESSORS[metadata['avro.codec']](bytes, clock);
@@ -77,13 +78,16 @@ export function* readContainer<Value>(
   bytes: Uint8Array,
   compile: (schemaText: string) => (input: AvroInput) => Value,
 ): Generator<Value> {
-  const [file, block, metadata] = [new AvroInput(), new AvroInput(), new Map<string, string>()];
+  const file = new AvroInput();
+  const block = new AvroInput();
+  const metadata = new Map<string, string>();
   file.start(bytes, 0);
   if (!MAGIC.equals(file.bytes(MAGIC.length))) throw new CorruptDataError('The file is not an Avro container');
   for (let count = file.blockLength(); count > 0; count = count - 1 || file.blockLength())
     metadata.set(file.text(file.int()), file.text(file.int()));
 
-  const [marker, codec] = [file.bytes(SYNC_MARKER_SIZE), metadata.get('avro.codec') ?? 'null'];
+  const marker = file.bytes(SYNC_MARKER_SIZE);
+  const codec = metadata.get('avro.codec') ?? 'null';
   if (!Object.hasOwn(DECOMPRESSORS, codec)) throw new CorruptDataError(`The Avro codec ${codec} is not supported`);
   const read = compile(metadata.get('avro.schema') ?? '');
 

@@ -4,8 +4,9 @@
  */
 import { Buffer } from 'node:buffer';
 
-/** Chunks start small and grow, because a task may have thousands of files with only a few records each. */
-const [FIRST_CHUNK_SIZE, MAX_CHUNK_SIZE] = [512, 1 << 17];
+// Chunks start small and grow, because a task may have thousands of files with only a few records each.
+const FIRST_CHUNK_SIZE = 512;
+const MAX_CHUNK_SIZE = 1 << 17;
 
 /** The bytes of consecutive rows. A row never spans two chunks. */
 export interface Chunk {

@@ -7,7 +7,8 @@ import { DEFAULT_PARSERS } from 'hyparquet/src/convert.js';
 
 export type ReadRange = (position: number, size: number) => Promise<Uint8Array>;
 
-const [MAX_HEADER_SIZE, READ_SIZE] = [1 << 16, 1 << 19];
+const MAX_HEADER_SIZE = 1 << 16;
+const READ_SIZE = 1 << 19;
 
 const compressors = {
   GZIP: (page: Uint8Array) => gunzipSync(page),

@@ -9,7 +9,8 @@ import { deserialize, serialize } from 'node:v8';
  * The limits of a block. The first block has one row, and each next block has twice as many. The size of the rows that
  * are not serialized yet can then be estimated from the previous block.
  */
-const [MAX_BLOCK_ROWS, MAX_BLOCK_SIZE] = [128, 1 << 17];
+const MAX_BLOCK_ROWS = 128;
+const MAX_BLOCK_SIZE = 1 << 17;
 
 export const columnsOf = (block: Uint8Array): unknown[][] => deserialize(block);
 

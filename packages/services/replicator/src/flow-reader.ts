@@ -54,7 +54,9 @@ async function readLogs(admin: Admin, isTopic: (name: string) => boolean, signal
   return new Map(
     partitions.map((one) => {
       const name = partitionName(one);
-      const [start, end, stableEnd] = [starts.get(name), ends.get(name), stableEnds.get(name)];
+      const start = starts.get(name);
+      const end = ends.get(name);
+      const stableEnd = stableEnds.get(name);
       const isKnown = start !== undefined && end !== undefined && stableEnd !== undefined;
       return [name, { ...one, log: isKnown ? { topicId: one.topicId, start, end, stableEnd } : undefined }];
     }),
@@ -216,8 +218,10 @@ export class FlowReader implements AsyncDisposable {
 
     const partitions = [...known].map(([name, { topic, partition }]) => {
       const remote = { topic: policy.remote(topic), partition };
-      const [source, copy] = [sources?.get(name)?.log, targets.get(partitionName(remote))?.log];
-      const [map, stored] = [this.#map.map.of({ topic, partition }), this.#positions.get(name)?.position];
+      const source = sources?.get(name)?.log;
+      const copy = targets.get(partitionName(remote))?.log;
+      const map = this.#map.map.of({ topic, partition });
+      const stored = this.#positions.get(name)?.position;
       const sourceId = sources?.get(name)?.topicId ?? stored?.topicId ?? map.latestIds?.sourceId ?? ZERO_UUID;
       const ids = copy && { sourceId, targetId: copy.topicId };
 

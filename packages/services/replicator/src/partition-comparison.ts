@@ -128,7 +128,9 @@ async function readKeys(pair: Pair, states: KeyStates) {
  */
 export async function compareKeys(pair: Pair, byRecords: PartitionReport): Promise<Compared> {
   const copyOffsets = new Map<number, number>();
-  let [firstMissingOffset, firstForeignOffset, isBehind]: [number | null, number | null, boolean] = [null, null, true];
+  let firstMissingOffset: number | null = null;
+  let firstForeignOffset: number | null = null;
+  let isBehind: boolean = true;
 
   for (const shares = [[0, 1] as [number, number]]; shares.length > 0; ) {
     const [share, count] = shares.pop()!;

@@ -123,7 +123,8 @@ export class TopicLog {
   /** Like `readTo`, but resolves with false if no record arrives for `stallTimeoutMs`. */
   async reaches(partition: number, offset: number, stallTimeoutMs: number): Promise<boolean> {
     const { clock } = this.#options;
-    let [reached, progressMs] = [0, clock.monotonicMs()];
+    let reached = 0;
+    let progressMs = clock.monotonicMs();
     for (;;) {
       if (this.#error !== undefined) throw this.#error;
       const position = this.positionOf(partition);

@@ -14,7 +14,11 @@ const BUDGET_PER_BYTE = 32;
 const OBJECT_SIZE = 32;
 const FIELD_SIZE = 8;
 const MAX_JSON_VALUES = 2_000_000;
-const [QUOTE, COMMA, OPEN_ARRAY, BACKSLASH, OPEN_OBJECT] = [0x22, 0x2c, 0x5b, 0x5c, 0x7b];
+const QUOTE = 0x22;
+const COMMA = 0x2c;
+const OPEN_ARRAY = 0x5b;
+const BACKSLASH = 0x5c;
+const OPEN_OBJECT = 0x7b;
 
 /** The remaining budget, or undefined while no value is being decoded. */
 let leftBytes: number | undefined;

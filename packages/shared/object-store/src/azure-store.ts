@@ -141,7 +141,8 @@ export class AzureStore implements ObjectStore {
   }
 
   async upload(key: string, pieces: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
-    const [blob, what] = [this.#blob(key), `store ${key}`];
+    const blob = this.#blob(key);
+    const what = `store ${key}`;
     const ids: string[] = [];
     for await (const { bytes, isLast } of splitIntoParts(pieces, this.#options.partSize)) {
       if (isLast && ids.length === 0) return void (await this.put(key, [bytes], { signal }));
@@ -156,7 +157,8 @@ export class AzureStore implements ObjectStore {
   }
 
   async delete(key: string, signal: AbortSignal): Promise<void> {
-    const [blob, what] = [this.#blob(key), `delete ${key}`];
+    const blob = this.#blob(key);
+    const what = `delete ${key}`;
     const remove = () =>
       this.#requests.find(what, signal, (abortSignal) => blob.delete({ abortSignal, deleteSnapshots: 'include' }));
     if ((await remove()) !== undefined) return;

@@ -110,7 +110,8 @@ export class DirectoryStore implements ObjectStore {
 
   async delete(key: string, signal: AbortSignal): Promise<void> {
     await this.#find(`delete ${key}`, signal, async () => {
-      const [path, upload] = [this.#pathOf(key), this.#uploadPathOf(key)];
+      const path = this.#pathOf(key);
+      const upload = this.#uploadPathOf(key);
       for (const name of await readdir(dirname(upload)).catch(unlessMissing([])))
         if (name.startsWith(basename(upload))) await rm(join(dirname(upload), name), { force: true });
       await this.#prune(dirname(upload));

@@ -102,7 +102,9 @@ export class GcsStore implements ObjectStore {
         if (isLast && session === undefined) return void (await this.put(key, [bytes], { signal }));
         session ??= await this.#begin(key, signal);
         await hashInTurns(hash, [bytes], this.#options.clock);
-        const [url, start, md5] = [session, position, isLast ? hash.digest('base64') : undefined];
+        const url = session;
+        const start = position;
+        const md5 = isLast ? hash.digest('base64') : undefined;
         const send = (limited: AbortSignal) => this.#sendPart(url, start, bytes, md5, limited);
         await this.#requests.send(`store ${key}`, signal, send, bytes.length);
         position += bytes.length;

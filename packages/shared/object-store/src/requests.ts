@@ -160,7 +160,8 @@ const NETWORK_ADVICE: Readonly<Record<string, string>> = {
 
 /** Classifies an error that occurred before any response arrived, such as a network error. */
 export function unreachable({ name, message, code }: Error & { readonly code?: unknown }): Reason {
-  const [advice, text] = [NETWORK_ADVICE[String(code)], firstLine(message || String(code ?? name))];
+  const advice = NETWORK_ADVICE[String(code)];
+  const text = firstLine(message || String(code ?? name));
   return { code: 'UNAVAILABLE', reason: advice === undefined ? text : `${advice} (${text})` };
 }
 

@@ -180,7 +180,8 @@ export class S3Store implements ObjectStore {
   }
 
   async upload(key: string, pieces: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
-    const [address, what] = [this.#address(key), `store ${key}`];
+    const address = this.#address(key);
+    const what = `store ${key}`;
     const Parts: CompletedPart[] = [];
     let UploadId: string | undefined;
 
@@ -292,7 +293,8 @@ interface SdkError extends Error {
 function failureOf(error: Error): Failure {
   const { name, message, $metadata } = error as SdkError;
   if (['NoSuchKey', 'NotFound', 'NoSuchUpload'].includes(name)) return 'missing';
-  const [status, advice] = [$metadata?.httpStatusCode, ADVICE[name]];
+  const status = $metadata?.httpStatusCode;
+  const advice = ADVICE[name];
   if (advice !== undefined) return { code: 'REFUSED', reason: advice };
   if (status === undefined) return unreachable(error);
   const failure = failureOfStatus(status, `${name}: ${message}`);

@@ -55,7 +55,8 @@ export class Summary {
     const [recent, previous] = this.#read(nowMs);
     const counts = recent === previous ? recent.counts : recent.counts.map((count, i) => count + previous.counts[i]!);
     const total = this.count - previous.countBefore;
-    let [bucket, below] = [0, 0];
+    let bucket = 0;
+    let below = 0;
     return quantiles.map((quantile) => {
       if (total === 0) return 0;
       const rank = quantile * total;

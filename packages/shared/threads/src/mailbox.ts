@@ -87,7 +87,8 @@ export class Mailbox<Sent> {
   /** Sends the posted messages now. */
   flush(): void {
     if (this.#envelopes.length === 0) return;
-    const [envelopes, transferred] = [this.#envelopes, this.#transferred];
+    const envelopes = this.#envelopes;
+    const transferred = this.#transferred;
     this.#envelopes = [];
     this.#transferred = [];
     this.#pendingBytes = 0;

@@ -54,7 +54,8 @@ export class ConsumerTelemetry {
     this.#records.add(recordCount);
     tracing?.received(records, this.#groupId, clock.nowMs() - idleMs);
     if (!recordsDelivered.hasSubscribers) return;
-    const [firstOffset, lastOffset] = [records[0]!.offset, records.at(-1)!.offset];
+    const firstOffset = records[0]!.offset;
+    const lastOffset = records.at(-1)!.offset;
     recordsDelivered.publish({ ...this.#source, topic, partition, firstOffset, lastOffset, recordCount });
   }
 

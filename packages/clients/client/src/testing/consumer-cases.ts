@@ -48,10 +48,8 @@ export const consumerCases: Readonly<Record<string, Case>> = {
     await write('seeks', 2, [at(1000, 'a'), at(2000, 'b'), at(3000, 'c'), at(1000, 'x', 1)]);
 
     await using consumer = kafka.consumer({ value: text, autoOffsetReset: 'earliest' });
-    const [first, second]: [TopicPartition, TopicPartition] = [
-      { topic: 'seeks', partition: 0 },
-      { topic: 'seeks', partition: 1 },
-    ];
+    const first: TopicPartition = { topic: 'seeks', partition: 0 };
+    const second: TopicPartition = { topic: 'seeks', partition: 1 };
     consumer.assign([first, second]);
     consumer.pause([second]);
     assert.deepEqual(await take(consumer, 3), ['a', 'b', 'c']);

@@ -167,7 +167,8 @@ function checkConfig(config: ConsumerConfig): void {
   const unused = CLASSIC_OPTIONS.find((name) => groupProtocol === 'consumer' && config[name] !== undefined);
   if (unused !== undefined)
     throw new KafkaJSNonRetriableError(`Remove ${unused}: with groupProtocol "consumer", the broker has this setting`);
-  const [intervalMs, timeoutMs] = [heartbeatInterval ?? HEARTBEAT_INTERVAL_MS, sessionTimeout ?? SESSION_TIMEOUT_MS];
+  const intervalMs = heartbeatInterval ?? HEARTBEAT_INTERVAL_MS;
+  const timeoutMs = sessionTimeout ?? SESSION_TIMEOUT_MS;
   if (intervalMs < timeoutMs) return;
   throw new KafkaJSNonRetriableError(
     `Consumer heartbeatInterval (${intervalMs}) must be lower than sessionTimeout (${timeoutMs}). It is recommended to set heartbeatInterval to approximately a third of the sessionTimeout.`,

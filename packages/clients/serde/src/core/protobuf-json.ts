@@ -3,8 +3,10 @@ import type { DescField, DescMessage } from '@bufbuild/protobuf';
 
 type Convert = (type: number | undefined, value: unknown) => unknown;
 
-/** Source: FieldDescriptorProto.Type in descriptor.proto. */
-const [FLOAT, BOOL, STRING] = [2, 8, 9];
+// Source: FieldDescriptorProto.Type in descriptor.proto.
+const FLOAT = 2;
+const BOOL = 8;
+const STRING = 9;
 const MAX_FLOAT_DIGITS = 9;
 
 /** Converts numbers and booleans in string fields to strings, and 'true' and 'false' in boolean fields to booleans. */

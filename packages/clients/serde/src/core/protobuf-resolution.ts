@@ -33,7 +33,8 @@ export function changedPart(
   asRead: Message,
 ): string | undefined {
   for (const [old, field] of pairsOf(written, own)) {
-    const [before, after] = [itemsOf(old, asWritten), itemsOf(field, asRead)];
+    const before = itemsOf(old, asWritten);
+    const after = itemsOf(field, asRead);
     // Allow one schema to declare the field as bytes and the other as a message, because both have the same encoding.
     const isOpaque = (old.message === undefined) !== (field.message === undefined);
     if (isOpaque && after.some((item) => isMessage(item) || !isZero(item))) continue;

@@ -12,7 +12,11 @@ import {
   withDecodingBudget,
 } from '@skarab/base';
 
-const [VARINT, FIXED_64, LENGTH_DELIMITED, START_GROUP, END_GROUP] = [0, 1, 2, 3, 4];
+const VARINT = 0;
+const FIXED_64 = 1;
+const LENGTH_DELIMITED = 2;
+const START_GROUP = 3;
+const END_GROUP = 4;
 
 type FieldType =
   | DescMessage
@@ -66,7 +70,8 @@ class Scan {
   #fields(end: number, typeOf: (number: number) => FieldType): void {
     while (this.#at < end) {
       const tag = this.#varint();
-      const [type, wireType] = [typeOf(Math.floor(tag / 8)), tag % 8];
+      const type = typeOf(Math.floor(tag / 8));
+      const wireType = tag % 8;
       if (wireType === END_GROUP) return;
       addDecodedItems(1);
       if (wireType === VARINT) {

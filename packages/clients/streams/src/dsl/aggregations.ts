@@ -310,7 +310,8 @@ export function cogroup(
 
 export function groupTable(table: TableFlow, selector: Mapper<Pair>, options: AnySerdes): Grouping {
   checkOptions(options, 'groupBy', ['key', 'value']);
-  const [key, value] = [requireSerde(options.key, 'groupBy', 'key'), requireSerde(options.value, 'groupBy', 'value')];
+  const key = requireSerde(options.key, 'groupBy', 'key');
+  const value = requireSerde(options.value, 'groupBy', 'value');
   const name = table.graph.name('KTABLE-SELECT', options.name);
   table.enableSendingOldValues(true);
   const operator = regroup(selector, codecFor(key, `${name}-repartition`, true), table.isVersioned);
@@ -332,7 +333,8 @@ export function aggregateTable(grouping: Grouping, definition: AggregationDefini
     undefined,
   );
   const { store } = aggregation;
-  const [sinkName, sourceName] = [graph.name('KSTREAM-SINK'), graph.name('KSTREAM-SOURCE')];
+  const sinkName = graph.name('KSTREAM-SINK');
+  const sourceName = graph.name('KSTREAM-SOURCE');
   const name = graph.name(definition.operation === 'reduce' ? 'KTABLE-REDUCE' : 'KTABLE-AGGREGATE');
 
   if (grouping.repartitioned === undefined || grouping.name === undefined) {

@@ -124,10 +124,8 @@ export function repartition(
   valueOption = 'value',
 ): Flow {
   const { graph } = flow;
-  const [key, value] = [
-    requireSerde(flow.key, operation, 'key'),
-    requireSerde(flow.value, operation, valueOption, 'values'),
-  ];
+  const key = requireSerde(flow.key, operation, 'key');
+  const value = requireSerde(flow.value, operation, valueOption, 'values');
 
   const name = prefix.endsWith('-repartition') ? prefix : `${prefix}-repartition`;
   const given = /^KSTREAM.*-\d{10}$/.test(prefix) ? undefined : name;

@@ -31,7 +31,8 @@ export function requireMatchingKeys(nodes: readonly GraphNode[]): void {
 function differ(a: Serde<unknown>, b: Serde<unknown>): boolean {
   if (a === b) return false;
   return SAMPLES.some((sample) => {
-    const [first, second] = [encode(a, sample), encode(b, sample)];
+    const first = encode(a, sample);
+    const second = encode(b, sample);
     if (first !== undefined && second !== undefined) return Buffer.compare(first, second) !== 0;
     return (first !== undefined && usesRegistry(b)) || (second !== undefined && usesRegistry(a));
   });

@@ -49,7 +49,8 @@ export function joinStreams(kind: JoinKind, first: Flow, second: Flow, joiner: J
     return flow.repartitionRequired ? repartitionForJoin(typed, name && `${name}-${side}`) : typed;
   };
 
-  const [left, right] = [prepareSide(first, 'left', 'value'), prepareSide(second, 'right', 'otherValue')];
+  const left = prepareSide(first, 'left', 'value');
+  const right = prepareSide(second, 'right', 'otherValue');
   const windowed = [
     graph.name('KSTREAM-WINDOWED', name, '-this-windowed'),
     graph.name('KSTREAM-WINDOWED', name, '-other-windowed'),
@@ -165,10 +166,8 @@ export function joinTable(
   const { graph } = stream;
   if (table.graph !== graph) throwTopologyError(OTHER_TOPOLOGY);
 
-  const [graceMs, idleMs] = [
-    parseDurationMs(options.grace, 'grace'),
-    parseDurationMs(options.closeIdleAfter, 'closeIdleAfter', 1),
-  ];
+  const graceMs = parseDurationMs(options.grace, 'grace');
+  const idleMs = parseDurationMs(options.closeIdleAfter, 'closeIdleAfter', 1);
   if (graceMs !== undefined && !table.isVersioned)
     throwTopologyError(
       "a join with a grace needs the earlier values of the table: give that a history, such as { history: '1h' }",

@@ -443,7 +443,8 @@ export class Stream<K, V> {
   }
 
   #join(kind: JoinKind, other: unknown, joiner: unknown, options: object = {}): Stream<unknown, unknown> {
-    const [flow, isLeft] = [this.#flow, kind === 'left'];
+    const flow = this.#flow;
+    const isLeft = kind === 'left';
     if (other instanceof Stream)
       return new Stream(joinStreams(kind, flow, other.#flow, requireSyncFunction(joiner), options as never));
     if (kind === 'outer')

@@ -46,7 +46,8 @@ export function tableStore(
   options: TableOptions,
   operation: string,
 ): StoreSpec {
-  const [ttlMs, historyMs] = [parseDurationMs(options.ttl, 'ttl', 1), parseDurationMs(options.history, 'history')];
+  const ttlMs = parseDurationMs(options.ttl, 'ttl', 1);
+  const historyMs = parseDurationMs(options.history, 'history');
   if (ttlMs !== undefined && historyMs !== undefined)
     throwTopologyError(`${operation} cannot have both ttl and history: remove one`);
   const layout: StoreLayout = historyMs === undefined ? { kind: 'key-value', ttlMs } : { kind: 'versioned', historyMs };

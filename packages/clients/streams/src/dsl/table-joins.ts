@@ -167,7 +167,8 @@ function addRequests(
   functions: Pick<ForeignKeyJoinSpec, 'isLeft' | 'joiner' | 'foreignKeyOf'>,
 ): { spec: ForeignKeyJoinSpec; requests: Flow } {
   const { graph } = left;
-  const [own, { key }] = [requireTableSerdes(left, OPERATION), requireTableSerdes(right, OPERATION)];
+  const own = requireTableSerdes(left, OPERATION);
+  const { key } = requireTableSerdes(right, OPERATION);
   left.enableSendingOldValues(true);
   right.enableSendingOldValues(true);
   const topic = { name: `${nameOf(`${GENERATED}-REGISTRATION`, 'subscription-registration')}-topic`, isInternal: true };

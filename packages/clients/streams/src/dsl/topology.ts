@@ -293,10 +293,8 @@ export class Topology {
     const first = topics[0] ?? throwTopologyError('stream needs at least one topic');
     for (const topic of topics) checkTopic(topic, role);
 
-    const [key, value] = [
-      requireSerde(first.key, `the topic ${first.name}`, 'key'),
-      requireSerde(first.value, `the topic ${first.name}`, 'value'),
-    ];
+    const key = requireSerde(first.key, `the topic ${first.name}`, 'key');
+    const value = requireSerde(first.value, `the topic ${first.name}`, 'value');
     if (topics.some((topic) => topic.key !== key || topic.value !== value))
       throwTopologyError(
         'the topics of one stream must share their serdes: use the same objects, or read each topic by itself and merge the streams',

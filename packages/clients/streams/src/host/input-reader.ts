@@ -71,7 +71,8 @@ export class InputReader {
 
     return inputs.map(({ topic, partition, committedOffset, reset }, index) => {
       const name = partitionName({ topic, partition });
-      const [first, endOffset] = [firsts[index]!, stables[index]!];
+      const first = firsts[index]!;
+      const endOffset = stables[index]!;
       const wanted =
         committedOffset === undefined ? -1 : Math.min(committedOffset, this.#restarts.get(name) ?? committedOffset);
       const isValid = wanted >= first && wanted <= ends[index]!;

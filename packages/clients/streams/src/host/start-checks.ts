@@ -128,7 +128,8 @@ export class StartChecks {
     for (const [index, { changelog, changelogConfigs: wanted }] of stores.entries()) {
       const found = all[index];
       if (found === undefined) continue;
-      const [retentionMs, wantedMs] = [limitOf(found, 'retention.ms'), limitOf(wanted!, 'retention.ms')];
+      const retentionMs = limitOf(found, 'retention.ms');
+      const wantedMs = limitOf(wanted!, 'retention.ms');
       const isSized = limitOf(found, 'retention.bytes') < limitOf(wanted!, 'retention.bytes');
       this.#retentions.set(changelog!, retentionMs);
       if (!isSized && retentionMs >= wantedMs) continue;

@@ -130,7 +130,8 @@ export class TopicInspector {
       signal.throwIfAborted();
       signal.addEventListener('abort', abort);
       for (const [index, range] of ranges.entries()) {
-        const [offset, endOffset] = [Math.max(range.offset ?? 0, firsts[index]!), ends[index]!];
+        const offset = Math.max(range.offset ?? 0, firsts[index]!);
+        const endOffset = ends[index]!;
         if (offset < endOffset) open.set(reader.seek(range, offset), { range, endOffset });
       }
       return open.size === 0 ? undefined : await promise;

@@ -110,11 +110,9 @@ export class UpstreamWatcher {
 
   #reportStall(topic: string, watermarkMs: number): void {
     const { context, telemetry } = this.#dependencies;
-    const [nowMs, delay, stall] = [
-      context.clock.monotonicMs(),
-      this.#progress.delays.get(topic),
-      this.#stalls.get(topic),
-    ];
+    const nowMs = context.clock.monotonicMs();
+    const delay = this.#progress.delays.get(topic);
+    const stall = this.#stalls.get(topic);
     if (delay !== undefined && stall?.watermarkMs === watermarkMs) {
       if (nowMs - stall.sinceMs < STALL_MS) return;
       telemetry.report({

@@ -76,7 +76,8 @@ function write(name: string, about: string, records: number, load: WriteLoad): C
       const driver = await open({ address, topic, compression });
       const values = valuesOf(bytes).slice(0, atOnce);
       const round = async (): Promise<CaseResult> => {
-        const [start, used] = [now(), process.cpuUsage()];
+        const start = now();
+        const used = process.cpuUsage();
         for (let sent = 0; sent < total; sent += atOnce)
           await (areLists ? driver.sendAll(values) : Promise.all(values.map((value) => driver.send(value))));
         return usageOf(total, start, used);
@@ -124,7 +125,8 @@ function read(name: string, about: string, kind: Read, bytes: number, compressio
     records: READ_BYTES / bytes,
     async run(open, { address, topic, records }) {
       const round = async (): Promise<CaseResult> => {
-        const [start, used] = [now(), process.cpuUsage()];
+        const start = now();
+        const used = process.cpuUsage();
         const driver = await open({ address, topic, compression });
         await readAll(driver, kind, records);
         const usage = usageOf(records, start, used);
@@ -145,7 +147,8 @@ const latency: ClientCase = {
   async run(open, { address, topic, seconds }) {
     const driver = await open({ address, topic, compression: 'none' });
     const samples = new Samples();
-    let [received, measureFrom] = [0, Number.POSITIVE_INFINITY];
+    let received = 0;
+    let measureFrom = Number.POSITIVE_INFINITY;
     const failures: unknown[] = [];
     const onFailure = (error: unknown): number => failures.push(error);
 
@@ -213,7 +216,8 @@ const memory: ClientCase = {
   about: 'resident memory with a producer and a consumer; under load: lists of 100, 1 KiB, written and read',
   async run(open, { address, topic, seconds }) {
     const driver = await open({ address, topic, compression: 'none' });
-    let [received, sent] = [0, 1];
+    let received = 0;
+    let sent = 1;
     const failures: unknown[] = [];
     driver.readRecords(() => received++).catch((error: unknown) => failures.push(error));
     await driver.send('first');

@@ -55,7 +55,8 @@ async function measure(
   try {
     await writeFor(clients, seconds / 2);
     const cpuSeconds = (): number => cpuSecondsOf(pid) ?? Number.NaN;
-    const [start, used] = [now(), cpuSeconds()];
+    const start = now();
+    const used = cpuSeconds();
     const samples = await writeFor(clients, seconds);
     return {
       'records/s': (samples.count * load.records * 1000) / (now() - start),

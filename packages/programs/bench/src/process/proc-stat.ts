@@ -21,7 +21,8 @@ export function cpuSecondsOf(pid: number): number | undefined {
 /** Adds utime and stime, fields 14 and 15. Field 2, the program's name in parentheses, can contain any character. */
 export function cpuSecondsIn(stat: string): number | undefined {
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const [userTicks, systemTicks] = [Number(fields[11]), Number(fields[12])];
+  const userTicks = Number(fields[11]);
+  const systemTicks = Number(fields[12]);
   return Number.isFinite(userTicks + systemTicks) ? (userTicks + systemTicks) / TICKS_PER_SECOND : undefined;
 }
 
@@ -41,7 +42,8 @@ export function machineBusySeconds(): number | undefined {
 export function busySecondsIn(stat: string): number | undefined {
   const ticks = /^cpu +(.*)$/m.exec(stat)?.[1]?.split(' ').slice(0, 8).map(Number);
   if (ticks?.length !== 8) return undefined;
-  const [idle, ioWait] = [ticks[3]!, ticks[4]!];
+  const idle = ticks[3]!;
+  const ioWait = ticks[4]!;
   return (ticks.reduce((sum, value) => sum + value, 0) - idle - ioWait) / TICKS_PER_SECOND;
 }
 
@@ -66,7 +68,8 @@ export function residentOf(pid: number): Resident | undefined {
 /** Parses VmRSS and VmHWM in /proc/PID/status. */
 export function residentIn(status: string): Resident | undefined {
   const kib = (name: string): number => Number(new RegExp(`^${name}:\\s+(\\d+) kB$`, 'm').exec(status)?.[1]);
-  const [nowMiB, peakMiB] = [kib('VmRSS') / 1024, kib('VmHWM') / 1024];
+  const nowMiB = kib('VmRSS') / 1024;
+  const peakMiB = kib('VmHWM') / 1024;
   return Number.isFinite(nowMiB + peakMiB) ? { nowMiB, peakMiB } : undefined;
 }
 

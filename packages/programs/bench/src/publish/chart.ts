@@ -6,8 +6,13 @@ import { metrics } from '../report/metrics.ts';
 import type { Published } from './published.ts';
 import { type SummaryRow, summaryGroups } from './summary-rows.ts';
 
-const [WIDTH, MARGIN, PLOT_LEFT, PLOT_RIGHT] = [760, 20, 310, 690];
-const [TOP, ROW_HEIGHT, GROUP_GAP] = [46, 21, 9];
+const WIDTH = 760;
+const MARGIN = 20;
+const PLOT_LEFT = 310;
+const PLOT_RIGHT = 690;
+const TOP = 46;
+const ROW_HEIGHT = 21;
+const GROUP_GAP = 9;
 /** The axis shows factors up to 2 to the power of this. Longer bars are clipped. */
 const MAX_DOUBLINGS = 5;
 

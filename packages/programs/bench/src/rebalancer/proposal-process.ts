@@ -49,7 +49,8 @@ let longestStepMs = 0;
  * has passed.
  */
 function* timed<Result>(work: Steps<Result>): Steps<Result> {
-  let [wallMs, usage] = [performance.now(), process.threadCpuUsage()];
+  let wallMs = performance.now();
+  let usage = process.threadCpuUsage();
   for (;;) {
     const step = work.next();
     if (step.done || performance.now() - wallMs >= 1) {
@@ -81,7 +82,8 @@ function lowerBound({ brokers: reports }: Proposal): number {
   );
 }
 
-const [startMs, startUsage] = [performance.now(), process.cpuUsage()];
+const startMs = performance.now();
+const startUsage = process.cpuUsage();
 const proposal = await finishInSlices(timed(propose(inputsFor(snapshot, operation))), systemClock);
 const { user, system } = process.cpuUsage(startUsage);
 const results: ProposalResults = {

@@ -101,7 +101,9 @@ export class Bench {
     const { name, about, metrics } = scenario;
     const servers = this.#servers;
     const capable = systems.filter(({ storesRecords }) => storesRecords || !scenario.needsStorage);
-    const [runs, warmupRuns, notWarm]: [Run[], Run[], string[]] = [[], [], []];
+    const runs: Run[] = [];
+    const warmupRuns: Run[] = [];
+    const notWarm: string[] = [];
     const recordIn = (list: Run[]) => (run: Run) => {
       list.push(run);
       this.#progress.print(runLine(scenario, run));

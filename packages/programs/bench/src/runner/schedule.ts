@@ -21,7 +21,8 @@ export class Schedule {
   /** Estimates the time left when a scenario starts. Without a limit, it extrapolates from the earlier scenarios. */
   secondsLeft(index: number, nowSeconds: number): number {
     if (Number.isFinite(this.#limitSeconds)) return Math.max(0, this.#limitSeconds - nowSeconds);
-    const [done, left] = [sum(this.#weights.slice(0, index)), sum(this.#weights.slice(index))];
+    const done = sum(this.#weights.slice(0, index));
+    const left = sum(this.#weights.slice(index));
     return done === 0 ? left : (left * nowSeconds) / done;
   }
 }

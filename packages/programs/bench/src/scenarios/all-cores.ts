@@ -30,7 +30,8 @@ export function allCoresScenarios(cores: number): LoadScenario[] {
   const consume = (codec: 'none' | 'zstd'): LoadScenario => catchUp(1024, codec, cores, partitions);
 
   const family = (prefix: string, nodes: number, set: LoadScenario['set']): LoadScenario[] => {
-    const [plain, tls] = [hostOf(ONE_NODE, nodes), hostOf(TLS, nodes)];
+    const plain = hostOf(ONE_NODE, nodes);
+    const tls = hostOf(TLS, nodes);
     const loads = [
       ['produce', produce('none'), plain],
       ['consume', consume('none'), plain],

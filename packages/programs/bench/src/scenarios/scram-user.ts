@@ -10,7 +10,8 @@ import {
 } from '@skarab/protocol';
 import { MIN_SCRAM_ITERATIONS, SCRAM_SHA_256, saltPassword } from '@skarab/security';
 
-export const [USER, PASSWORD] = ['bench', 'secret'];
+export const USER = 'bench';
+export const PASSWORD = 'secret';
 
 /** The ID of the mechanism SCRAM-SHA-256 in the Kafka protocol. */
 const SCRAM_SHA_256_ID = 1;

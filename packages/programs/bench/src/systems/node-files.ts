@@ -115,7 +115,8 @@ function properties(
   };
 }
 
-const [FIRST_PORT, PORT_COUNT] = [30_000, 2768];
+const FIRST_PORT = 30_000;
+const PORT_COUNT = 2768;
 /** Ports are tried in sequence, so that none is returned twice before its node listens on it. */
 let nextPort = randomInt(PORT_COUNT);
 

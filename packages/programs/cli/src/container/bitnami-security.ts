@@ -120,7 +120,8 @@ function saslSetup(
   env: Environment,
   hasJaasFile: boolean,
 ): SecuritySetup {
-  const [properties, clientProperties] = [new Map<string, string>(), new Map<string, string>()];
+  const properties = new Map<string, string>();
+  const clientProperties = new Map<string, string>();
   const listeners = [...protocols].filter(([, protocol]) => protocol.startsWith('SASL'));
   if (listeners.length === 0) return { properties, clientProperties, scramCredentials: [], warnings: [] };
 
@@ -140,7 +141,9 @@ function saslSetup(
 
   for (const [listener, protocol] of listeners) {
     const prefix = `listener.name.${listener.toLowerCase()}.`;
-    let [own, accepted, ownMechanisms]: [User | undefined, User[], string[]] = [undefined, clients, mechanisms];
+    let own: User | undefined;
+    let accepted: User[] = clients;
+    let ownMechanisms: string[] = mechanisms;
     if (controllerListeners.includes(listener)) {
       own = userOf('CONTROLLER', 'controller_user');
       accepted = [own];

@@ -31,7 +31,8 @@ const revenue = topic('revenue-by-product', { key: text, value: long });
 const pick = <Item>(items: readonly Item[]): Item => items[Math.floor(Math.random() * items.length)]!;
 
 function newOrder(id: number, timestamp: number) {
-  const [[product, price], quantity] = [pick(PRICES), pick([1, 1, 1, 2, 2, 5])];
+  const [product, price] = pick(PRICES);
+  const quantity = pick([1, 1, 1, 2, 2, 5]);
   const value = { id, customer: pick(NAMES).toLowerCase(), product, quantity, cents: price * quantity };
   return { topic: orders, key: `order-${id}`, value, timestamp, headers: { source: pick(['web', 'web', 'app']) } };
 }
@@ -61,7 +62,8 @@ async function writeCustomers(kafka: Kafka, registryUrl: string | undefined): Pr
 }
 
 async function writePast(producer: Producer): Promise<number> {
-  const [count, nowMs] = [PAST_MS / 500, Date.now()];
+  const count = PAST_MS / 500;
+  const nowMs = Date.now();
   const past = Array.from({ length: count }, (_, id) => newOrder(id, nowMs - PAST_MS + 500 * id));
   const failed = past.slice(0, 3).map(({ key, value, headers }) => ({
     topic: DEAD_LETTERS,

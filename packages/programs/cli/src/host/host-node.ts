@@ -24,7 +24,8 @@ export const hostNode: Program = async ({ stdout, stderr, endRequested, onHangup
     return 2;
   }
   dieWithLauncher();
-  const [start, stop] = [Promise.withResolvers<NodeSetup>(), Promise.withResolvers<string>()];
+  const start = Promise.withResolvers<NodeSetup>();
+  const stop = Promise.withResolvers<string>();
   let reload = (): void => {};
   process.on('message', (message: ToNode) => {
     if (message.kind === 'start') start.resolve(message.setup);

@@ -117,7 +117,8 @@ const divided = (text: string, nodes: number): string =>
   Number(text) > 0 ? String(Math.max(1, Math.floor(Math.min(Number(text), Number.MAX_SAFE_INTEGER) / nodes))) : text;
 
 function divideBudgets(properties: Properties, config: BrokerConfig, nodes: number): void {
-  const [queuedBytes, requestBytes] = [config.get('queued.max.request.bytes'), config.get('socket.request.max.bytes')];
+  const queuedBytes = config.get('queued.max.request.bytes');
+  const requestBytes = config.get('socket.request.max.bytes');
   if (queuedBytes > 0 && queuedBytes < nodes * requestBytes) {
     throw new StateError(
       `${nodes} nodes share queued.max.request.bytes, and each needs room for a request of socket.request.max.bytes: ` +

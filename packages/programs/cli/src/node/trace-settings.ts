@@ -57,7 +57,8 @@ export function traceSettings(env: Environment, logger: Logger, service = 'kafka
  * URL.
  */
 function endpointOf(env: Environment): string | undefined {
-  const [own, common] = [env[`${PREFIX}_TRACES_ENDPOINT`], env[`${PREFIX}_ENDPOINT`]];
+  const own = env[`${PREFIX}_TRACES_ENDPOINT`];
+  const common = env[`${PREFIX}_ENDPOINT`];
   return own || (common ? `${common.replace(/\/$/, '')}/v1/traces` : undefined);
 }
 

@@ -39,12 +39,14 @@ export async function withInspection<Result>(
   const broker = readClientProperties(request.config);
   const settings = parseStoreSettings(broker, broker.get('remote.log.storage.manager.impl.prefix') ?? 'rsm.config.');
   const client = readClientProperties(request.commandConfig).set('bootstrap.servers', request.bootstrapServers);
-  const [kafka, progress] = [Kafka.fromProperties(client), new Progress(stderr)];
+  const kafka = Kafka.fromProperties(client);
+  const progress = new Progress(stderr);
   // Use a cache in memory, because the cache on disk belongs to the broker, which may be running.
   const context = { clock: foregroundClock, random: systemRandom, logger: silentLogger, storage: new MemoryStorage() };
   const store = await openSegmentStore(settings, context);
 
-  const [admin, reader] = [kafka.admin(), new MetadataReader(kafka, progress)];
+  const admin = kafka.admin();
+  const reader = new MetadataReader(kafka, progress);
   const cluster: InspectedCluster = {
     readMetadata: (apply) => reader.readToEnd(apply).then(() => (reader.isShortened ? 'shortened' : 'whole')),
     topics: () => admin.listTopics(),
@@ -70,7 +72,9 @@ async function offsetsOf(admin: Admin, topic: string): Promise<LogOffsets[] | 'u
       const queries = partitions.map((_, partition) => ({ topic, partition, at }));
       return (await admin.listOffsets(queries, { timeoutMs: OFFSETS_TIMEOUT_MS })).map(({ offset }) => offset);
     };
-    const [starts, localStarts, ends] = [await list('earliest'), await list('earliest-local'), await list('latest')];
+    const starts = await list('earliest');
+    const localStarts = await list('earliest-local');
+    const ends = await list('latest');
     return starts.map((startOffset, index) => ({
       startOffset,
       localStartOffset: localStarts[index]!,

@@ -22,7 +22,9 @@ export async function consume(context: ConsoleConsumerContext): Promise<number> 
   };
 
   const kafka = Kafka.fromProperties(consumerProperties(args));
-  const [topic, include, partition] = [args.value('topic'), args.value('include'), args.integer('partition')];
+  const topic = args.value('topic');
+  const include = args.value('include');
+  const partition = args.integer('partition');
   const topics = include === undefined ? topic! : (await import('../topic-pattern.ts')).includedTopics(include);
 
   return printRecords(

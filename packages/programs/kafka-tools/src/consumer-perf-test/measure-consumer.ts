@@ -38,7 +38,8 @@ export async function measureConsumer(context: ConsumerPerfTestContext): Promise
   if (!args.has('hide-header'))
     text.write(`${isDetailed ? 'time, threadId' : 'start.time, end.time'}, data.consumed.in.MB, ${RATES}\n`);
   const start: Progress = { timeMs: Date.now(), records: 0, bytes: 0, joinMs: 0 };
-  let [last, now] = [start, start];
+  let last = start;
+  let now = start;
   let metrics: ClientMetric[] = [];
   const timer = setTimeout(() => stop.now(), timeoutMs);
 

@@ -36,7 +36,8 @@ export function dumpSegment(
   const isJson = args.has('json');
   const maxBytes = args.integer('max-bytes');
   using segment = new SegmentFile(file, maxBytes);
-  let [end, lastOffset] = [0, -1];
+  let end = 0;
+  let lastOffset = -1;
 
   for (const { batch, position } of segment.batchesFrom(0)) {
     const fields = batchFields(batch, position);

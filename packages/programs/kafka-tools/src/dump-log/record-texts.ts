@@ -135,7 +135,8 @@ function metadataText({ offset, value }: RecordContent): string {
   try {
     const reader = new Reader(value ?? new Uint8Array());
     reader.unsignedVarint();
-    const [type, version] = [reader.unsignedVarint(), reader.unsignedVarint()];
+    const type = reader.unsignedVarint();
+    const version = reader.unsignedVarint();
     const codec = metadataRecordCodecs.get(type)?.codec;
     if (codec === undefined) throw new StateError(`Unknown metadata id ${type}`);
     const data = recordJson(codec.name, codec.decode(reader, version), version);

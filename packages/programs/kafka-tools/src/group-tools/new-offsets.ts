@@ -166,7 +166,8 @@ async function withinLog(
   const startOf = await offsetsAt(client, offsets, 'earliest');
   const endOf = await offsetsAt(client, offsets, 'latest');
   return offsets.map((wanted) => {
-    const [start, end] = [startOf(wanted), endOf(wanted)];
+    const start = startOf(wanted);
+    const end = endOf(wanted);
     const isBeyond = wanted.offset > end;
     if (!isBeyond && wanted.offset >= start) return wanted;
     const offset = isBeyond ? end : start;

@@ -62,7 +62,8 @@ function ageMs(timestampMs: number, event: string): number {
 function statusOf(clusterId: string, quorum: QuorumDescription, leader: QuorumReplica) {
   const { leaderId, leaderEpoch, highWatermark, voters, observers } = quorum;
   const last = voters.reduce((slowest, voter) => (voter.logEndOffset < slowest.logEndOffset ? voter : slowest));
-  const [leaderMs, lastMs] = [leader.lastCaughtUpTimestamp, last.lastCaughtUpTimestamp];
+  const leaderMs = leader.lastCaughtUpTimestamp;
+  const lastMs = last.lastCaughtUpTimestamp;
   const isTimed = leaderMs !== undefined && lastMs !== undefined;
   const lagMs = last === leader ? 0 : isTimed ? leaderMs - lastMs : -1;
   return {

@@ -53,7 +53,8 @@ export function brokerText(broker: BrokerRegistration): string {
 
 export function controllerText(controller: ControllerRegistration): string {
   const { id, incarnationId, zkMigrationReady } = controller;
-  const [listeners, supportedFeatures] = [listenersOf(controller), featuresOf(controller)];
+  const listeners = listenersOf(controller);
+  const supportedFeatures = featuresOf(controller);
   return `ControllerRegistration(${fields({ id, incarnationId, zkMigrationReady, listeners, supportedFeatures })})`;
 }
 

@@ -17,8 +17,9 @@ import { compareReplicas } from './compare-replicas.ts';
 import { type FetchLimits, fetchReplicas, type VerifiedPartition } from './fetch-replicas.ts';
 import type { ReplicaVerificationContext } from './replica-verification-options.ts';
 
-/** The special values of `--time`. */
-const [LATEST, EARLIEST] = [-1n, -2n];
+// The special values of `--time`.
+const LATEST = -1n;
+const EARLIEST = -2n;
 /** How long to wait after a round in which a replica could not be read. */
 const RETRY_MS = 1000;
 

@@ -44,7 +44,8 @@ export async function consumeVerifiably(context: VerifiableConsumerContext): Pro
     if (limit !== 0)
       for await (const batch of consumer.batches()) {
         const records = limit < 0 ? batch.records : batch.records.slice(0, limit - total);
-        const [first, last] = [records[0]!, records.at(-1)!];
+        const first = records[0]!;
+        const last = records.at(-1)!;
         const { topic, partition } = first;
         if (args.has('verbose'))
           for (const { key, value, offset } of records) print('record_data', { key, value, topic, partition, offset });

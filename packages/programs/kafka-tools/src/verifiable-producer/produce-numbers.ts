@@ -23,11 +23,13 @@ export async function produceNumbers({ args, stdout, endRequested }: VerifiableP
 
   print('startup_complete');
   const startMs = Date.now();
-  let [sent, acked] = [0, 0];
+  let sent = 0;
+  let acked = 0;
 
   while (sent !== limit && !stop.isInterrupted) {
     const i = sent++;
-    const [key, value] = [keys > 0 ? String(i % keys) : null, `${prefix}${i}`];
+    const key = keys > 0 ? String(i % keys) : null;
+    const value = `${prefix}${i}`;
     const timestamp = firstTimestamp < 0 ? undefined : firstTimestamp + (Date.now() - startMs);
 
     producer.send({ topic, key, value, timestamp }).then(

@@ -66,7 +66,8 @@ export class HistoryReader extends RunningClient {
     const log = this.#logOn(node);
     if (log === undefined) return undefined;
 
-    const [{ highWatermark, localStartOffset }, { version }] = [log, log.tier];
+    const { highWatermark, localStartOffset } = log;
+    const { version } = log.tier;
     const partitions = [
       newFetchRequestFetchPartition({ partition: this.#partition, fetchOffset: BigInt(offset), partitionMaxBytes }),
     ];

@@ -20,7 +20,8 @@ export class WordWriter extends RunningClient {
     const { random } = this.simulation;
     const producer = this.client.kafka().producer();
     while (!this.isStopped) {
-      const [key, word] = [String(this.written.length), `word${random.int(WORDS)}`];
+      const key = String(this.written.length);
+      const word = `word${random.int(WORDS)}`;
       await producer.send({ topic: this.#topic, key, value: word });
       this.written.push({ key, word });
       await this.client.pause(random.int(MAX_PAUSE_MS));

@@ -22,7 +22,8 @@ const faults: readonly Disruption[] = [
     for (const node of simulation.nodes) node.resume();
   },
   (simulation) => {
-    const [from, to] = [someNode(simulation), someNode(simulation)];
+    const from = someNode(simulation);
+    const to = someNode(simulation);
     if (from !== undefined && to !== undefined && from !== to) simulation.network.block(from.id, to.id);
   },
   (simulation) => {

@@ -59,7 +59,8 @@ export const poorNetwork: Scenario = {
     const normal = network.conditions;
     network.conditions = { maxLatencyMs: 80, lossShare: 0.1, retransmitMs: 400 };
     for (let round = 0; round < 4; round++) {
-      const [a, b] = [someNode(simulation), someNode(simulation)];
+      const a = someNode(simulation);
+      const b = someNode(simulation);
       if (a !== undefined && b !== undefined && a !== b) network.split([a.id], [b.id]);
       await simulation.pass(between(simulation, 50, 2500));
       network.heal();

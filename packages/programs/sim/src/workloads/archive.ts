@@ -155,7 +155,8 @@ export class Archive extends WritingWorkload implements Workload {
   async #validate(index: number): Promise<void> {
     const { simulation } = this;
     const topic = this.options.topics[index]!;
-    const [reader, logs] = [this.#readers[index]!, [...logsOf(simulation, topic, 0)]];
+    const reader = this.#readers[index]!;
+    const logs = [...logsOf(simulation, topic, 0)];
     const reading = logs.map(([id]) => reader.readAll(simulation.node(id), endOf(simulation, topic, 0)));
     const copies = await simulation.run(`all replicas of ${topic} are read`, Promise.all(reading), RECOVERY_MS);
     const startOffset = Math.max(...logs.map(([, log]) => log.logStartOffset));

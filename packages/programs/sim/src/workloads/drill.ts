@@ -132,7 +132,8 @@ export class Drill implements Workload {
 
     for (const partition of PARTITIONS) {
       const what = `${partition.topic}-${partition.partition} in ${to.name}`;
-      const [left, found] = [await this.#read(from, partition), await this.#read(to, partition)];
+      const left = await this.#read(from, partition);
+      const found = await this.#read(to, partition);
       const offset = await this.#run('the offset is read', to.offsetIn(partition));
       assert.ok(offset !== undefined, `the group has no offset for ${what}`);
 

@@ -148,7 +148,8 @@ export class SimBucket {
           };
         };
 
-        const [sending, receiving] = [gate(false), gate(true)];
+        const sending = gate(false);
+        const receiving = gate(true);
         const wire = dialer.dial(address, {
           onOpen: () => events.onOpen(),
           onClosed: (...cause) => events.onClosed(...cause),

@@ -122,7 +122,9 @@ function countedOnce(image: () => MetadataImage): () => PartitionCounts {
 }
 
 function countPartitions(image: MetadataImage): PartitionCounts {
-  let [all, offline, imbalanced] = [0, 0, 0];
+  let all = 0;
+  let offline = 0;
+  let imbalanced = 0;
   for (const topic of image.topics.byName.values()) {
     for (const { leader, replicas } of topic.partitions) {
       all++;

@@ -195,7 +195,8 @@ export class BrokerTiering {
   #checkTopic(): void {
     const { metadata, logger } = this.#options;
     const { name, numPartitions } = this.#settings.topic;
-    const [before, count] = [this.#partitionCount, metadata.topic(name)?.partitions.length ?? 0];
+    const before = this.#partitionCount;
+    const count = metadata.topic(name)?.partitions.length ?? 0;
     this.#partitionCount = count;
     if (count === before || count === numPartitions) return;
     if (count === 0) {

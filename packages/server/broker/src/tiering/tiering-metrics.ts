@@ -106,7 +106,8 @@ function addPartitionGauges(metrics: MetricsRegistry, deps: TieringMetricsDepend
   const percent = (name: string, help: string, read: (led: Led) => readonly [size: number, limit: number]): void => {
     const series = (): CollectedSeries[] =>
       deps.manager.led.map((led) => {
-        const [[size, limit], { topic, partition }] = [read(led), led.at];
+        const [size, limit] = read(led);
+        const { topic, partition } = led.at;
         return [{ topic, partition: String(partition) }, limit > 0 ? Math.floor((100 * size) / limit) : 0];
       });
     const names = percentName('log_remote_remotelogmanager', name.toLowerCase());

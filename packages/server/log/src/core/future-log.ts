@@ -40,7 +40,8 @@ export function checkSameTopic(log: PartitionLog, other: PartitionLog): void {
  * incompletely copied.
  */
 export function isAhead({ state, isEmpty }: PartitionLog, { state: other }: PartitionLog): boolean {
-  const [epoch, otherEpoch] = [state.epochs.latestEpoch, other.epochs.latestEpoch];
+  const epoch = state.epochs.latestEpoch;
+  const otherEpoch = other.epochs.latestEpoch;
   if (epoch !== null && otherEpoch !== null && epoch !== otherEpoch) return epoch > otherEpoch;
   // An empty log without an epoch is never ahead, because its start offset may come from a stale checkpoint.
   return state.writtenEndOffset > other.writtenEndOffset && !(isEmpty && epoch === null);

@@ -69,7 +69,8 @@ export class LogManager implements MaintenanceOwner {
     this.directories = new LogDirectories(directories, (path) => this.isOnline(path));
 
     const parts = { host: this.host, directories: this.directories };
-    const [current, future] = [this.#current, this.#future];
+    const current = this.#current;
+    const future = this.#future;
     this.#partitionDirectories = new PartitionDirectories({
       ...parts,
       options,

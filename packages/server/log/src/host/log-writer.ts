@@ -109,7 +109,8 @@ export class LogWriter {
 
   async #publishAfter(written: Promise<void>, log: PartitionLog): Promise<void> {
     const { state } = log;
-    const [end, { truncationCount }] = [state.writtenEnd(), state];
+    const end = state.writtenEnd();
+    const { truncationCount } = state;
     try {
       await written;
     } catch (error) {

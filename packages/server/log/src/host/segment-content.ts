@@ -41,7 +41,8 @@ export async function inspectSegment(
     return count;
   };
 
-  let [nextOffset, isDense] = [baseOffset, true];
+  let nextOffset = baseOffset;
+  let isDense = true;
   const steps = eachWholeBatch({ readAsync }, 0, log.byteLength, (batch) => {
     if (batch?.isValidCrc() === false) return false;
     // The header of a message in an older format does not say how many records it has.

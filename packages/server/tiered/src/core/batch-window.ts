@@ -47,8 +47,11 @@ export interface BatchWindow {
  * @throws CorruptDataError if a batch is invalid.
  */
 export function scanWindow(bytes: Uint8Array, cursor: Cursor, wanted: WantedBatches): BatchWindow {
-  let [start, end, offset] = [0, 0, cursor.offset];
-  let [hasTransactions, isAtBound] = [false, false];
+  let start = 0;
+  let end = 0;
+  let offset = cursor.offset;
+  let hasTransactions = false;
+  let isAtBound = false;
 
   for (const batch of iterateBatches(bytes)) {
     batch.ensureValid();

@@ -24,7 +24,8 @@ function epochAt({ epochs }: RemoteSegment, offset: number): number {
  * and nothing shows which of them belongs to this log.
  */
 export function anchorsBefore(table: SegmentTable, { epoch, startOffset }: EpochEntry): RemoteSegment[] {
-  const [before, at] = [startOffset - 1, startOffset];
+  const before = startOffset - 1;
+  const at = startOffset;
   const linked = [before, at].flatMap((offset) =>
     table.containing(offset).filter((one) => epochAt(one, offset) === epoch),
   );
@@ -82,7 +83,8 @@ export function lastEpochOf(segment: RemoteSegment): number {
  */
 export function continues({ epochEntries, logEndOffset }: Lineage, history: readonly EpochEntry[]): boolean {
   if (logEndOffset === 0) return true;
-  const [own, last] = [epochEntries.at(-1), history.at(-1)];
+  const own = epochEntries.at(-1);
+  const last = history.at(-1);
   if (own === undefined || last === undefined || last.epoch < own.epoch) return false;
   return history.every(({ epoch, startOffset }) => epoch <= own.epoch || startOffset >= logEndOffset);
 }

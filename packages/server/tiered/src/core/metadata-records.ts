@@ -85,7 +85,8 @@ export function decodeSegmentEvent(value: Uint8Array): SegmentEvent | undefined 
   const reader = new Reader(value);
   if (reader.unsignedVarint() !== FRAME_VERSION) throw new CorruptDataError('The record has an unknown frame version');
 
-  const [type, version] = [reader.unsignedVarint(), reader.unsignedVarint()];
+  const type = reader.unsignedVarint();
+  const version = reader.unsignedVarint();
   if (type === UPDATED) return updateOf(decodeRemoteLogSegmentMetadataUpdateRecord(reader, version));
   if (type !== ADDED) return undefined;
 

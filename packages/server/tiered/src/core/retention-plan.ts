@@ -64,7 +64,8 @@ export function* retainedFrom(remote: RemoteLog, log: RetainedLog): Steps<number
   let visited = 0;
   let excess = Number.NEGATIVE_INFINITY;
   if (config.retentionBytes >= 0) {
-    let [size, countedOffset] = [0, logStartOffset];
+    let size = 0;
+    let countedOffset = logStartOffset;
     for (const piece of remote.piecesFrom(logStartOffset)) {
       size += sizeOf(piece);
       countedOffset = piece.nextOffset;

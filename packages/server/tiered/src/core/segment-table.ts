@@ -13,8 +13,17 @@ import type { Uuid } from '@skarab/base';
 import type { Reader, Writer } from '@skarab/protocol';
 import { isValidTransition, type RemoteSegment, SegmentState, type TopicIdPartition } from './remote-segment.ts';
 
-const [START, NEXT, TIMESTAMP, ID, SIZE, EPOCH, STATE, FLAGS, ROW] = [0, 8, 16, 24, 40, 44, 48, 49, 50];
-const [HAS_ABORTS, IS_REBUILT] = [1, 2];
+const START = 0;
+const NEXT = 8;
+const TIMESTAMP = 16;
+const ID = 24;
+const SIZE = 40;
+const EPOCH = 44;
+const STATE = 48;
+const FLAGS = 49;
+const ROW = 50;
+const HAS_ABORTS = 1;
+const IS_REBUILT = 2;
 
 type Extras = Pick<RemoteSegment, 'epochs' | 'customMetadata'>;
 
@@ -126,7 +135,8 @@ export class SegmentTable {
     for (let same = index - 1; same >= 0 && this.#start(same) === startOffset; same--)
       if (this.#id(same) === id) return;
     if (this.#position(this.#count + 1) > this.#rows.length) this.#resize();
-    const [rows, position] = [this.#rows, this.#position(index)];
+    const rows = this.#rows;
+    const position = this.#position(index);
     rows.copyWithin(position + ROW, position, this.#position(this.#count++));
     rows.writeDoubleBE(startOffset, position + START);
     rows.writeDoubleBE(nextOffset, position + NEXT);
@@ -197,7 +207,8 @@ export class SegmentTable {
 
   /** Returns the number of segments that start at or before `offset`. */
   #countUpTo(offset: number): number {
-    let [low, high] = [0, this.#count];
+    let low = 0;
+    let high = this.#count;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (this.#start(middle) <= offset) low = middle + 1;
@@ -207,8 +218,10 @@ export class SegmentTable {
   }
 
   #segmentAt(index: number): RemoteSegment {
-    const [rows, position] = [this.#rows, this.#position(index)];
-    const [id, startOffset] = [this.#id(index), this.#start(index)];
+    const rows = this.#rows;
+    const position = this.#position(index);
+    const id = this.#id(index);
+    const startOffset = this.#start(index);
     const extras = this.#extras.get(id);
 
     return {

@@ -45,7 +45,8 @@ export class DeletedTopics {
 
   /** Must be called when the cluster metadata has changed. */
   onClusterChanged(): void {
-    const [before, now] = [this.#topicIds, this.#environment.cluster.topicIds()];
+    const before = this.#topicIds;
+    const now = this.#environment.cluster.topicIds();
     this.#topicIds = now;
     if (before === undefined || before === now) return;
     for (const id of before.keys()) if (!now.has(id)) this.#deleted.add(id);
@@ -95,7 +96,8 @@ export class DeletedTopics {
 
   #search(): boolean {
     const { cluster, logger } = this.#environment;
-    const [led, sightings] = [this.#metadata.led, new Map<string, number>()];
+    const led = this.#metadata.led;
+    const sightings = new Map<string, number>();
 
     for (const source of this.#metadata.ready) {
       for (const { at } of source.state.tables()) {
@@ -107,7 +109,8 @@ export class DeletedTopics {
         // - The partition's last leader deletes immediately.
         // - The leader of the metadata partition waits for two scans.
         // - Any other broker waits for four scans.
-        const [isLed, isDeleted] = [led.includes(source), this.#deleted.has(at.topicId)];
+        const isLed = led.includes(source);
+        const isDeleted = this.#deleted.has(at.topicId);
         if (isLed ? count >= 2 : isDeleted && count >= 4) this.delete(at);
         if (isLed && !isDeleted && count % SEARCHES_PER_WARNING === 0) {
           const advice = 'skarab rebuild-tiered brings the topic back, and you can then keep or delete it';

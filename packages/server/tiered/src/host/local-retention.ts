@@ -54,9 +54,11 @@ export class LocalRetention {
   step(partition: RetainedPartition, signal: AbortSignal): Promise<void> {
     return this.#limit.run(async () => {
       if (signal.aborted || !this.isNeeded(partition)) return;
-      const [{ replica }, remote] = [partition, partition.remote!];
+      const { replica } = partition;
+      const remote = partition.remote!;
       const { log } = replica;
-      const [from, { dueOffset, version }] = [log.localStartOffset, log.tier];
+      const from = log.localStartOffset;
+      const { dueOffset, version } = log.tier;
       const to = remote.copiedUntil(from, dueOffset);
 
       const faults: { segment: RemoteSegment; reason: string }[] = [];
@@ -105,7 +107,8 @@ export class LocalRetention {
       // The sizes of local and remote records are comparable only in a log that was never compacted, because each
       // replica runs its own log cleaner.
       if (cluster.cleanedOffset(replica) !== null) return undefined;
-      const [from, to] = [Math.max(segment.startOffset, log.localStartOffset), remote.validEnd(segment)];
+      const from = Math.max(segment.startOffset, log.localStartOffset);
+      const to = remote.validEnd(segment);
       if (from >= to) return undefined;
       const localSize = log.tier.sizeBetween(from, to);
       const size = await this.#reader.sizeBetween(segment, from, to);

@@ -207,7 +207,8 @@ export class LogRepair {
 
   async #passGap(partition: RepairedPartition, remote: RemoteLog, signal: AbortSignal): Promise<void> {
     const { replica, at } = partition;
-    const [from, to] = [replica.log.logStartOffset, remote.firstOffset];
+    const from = replica.log.logStartOffset;
+    const to = remote.firstOffset;
     await this.#requireAllListed(partition, to, signal);
     if (signal.aborted || !replica.isLeader || !replica.log.config.isTiered || partition.remote?.firstOffset !== to)
       return;
@@ -221,7 +222,8 @@ export class LogRepair {
 
   async #restoreEpochs(replica: TieredReplica, remote: RemoteLog): Promise<void> {
     const { log } = replica;
-    const [earliest, { version }] = [log.epochEntries[0]!, log.tier];
+    const earliest = log.epochEntries[0]!;
+    const { version } = log.tier;
     for (const anchor of anchorsBefore(remote.table, earliest)) {
       const history = await this.#epochsOf(anchor);
       if (replica.log !== log || log.tier.version !== version || log.epochEntries[0] !== earliest) return;
@@ -258,7 +260,8 @@ export class LogRepair {
    */
   async #requireEndListed(partition: RepairedPartition, signal: AbortSignal): Promise<void> {
     const { clock, logger, store } = this.#environment;
-    const [{ at }, { log }] = [partition, partition.replica];
+    const { at } = partition;
+    const { log } = partition.replica;
     const isOverdue = (): boolean =>
       clock.monotonicMs() - this.#waitingSinceMs.get(log)! >= store.unverifiedStartTimeoutMs;
     const hasJustFailed = clock.monotonicMs() - this.#failedAtMs < FAILURE_VALIDITY_MS;
@@ -306,7 +309,8 @@ export class LogRepair {
     signal: AbortSignal,
   ): Promise<void> {
     const { store } = this.#environment;
-    const [{ key }, segment] = [manifest, manifest.segment!];
+    const { key } = manifest;
+    const segment = manifest.segment!;
     // The segment may have been deleted since the listing, so check that its manifest still exists.
     if (partition.remote?.table.get(segment.id) !== undefined || !(await store.has(key, signal))) return;
     if (segment.startOffset < offset && (await store.summaryOf(segment)).nextOffset <= offset) return;

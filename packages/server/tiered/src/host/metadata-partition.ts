@@ -104,7 +104,9 @@ export class MetadataPartition {
    */
   async apply(bytes: Uint8Array): Promise<void> {
     const { onChanged, clock } = this.#options;
-    const [state, wasReady, slice] = [this.#state, this.isReady, new TimeSlice(clock)];
+    const state = this.#state;
+    const wasReady = this.isReady;
+    const slice = new TimeSlice(clock);
     const changed = new Set<TopicIdPartition | undefined>();
 
     for (const batch of iterateBatches(bytes)) {
@@ -131,7 +133,8 @@ export class MetadataPartition {
     if (this.isReady && offset < this.#state.nextOffset) return;
     signal.throwIfAborted();
     const { promise, resolve } = Promise.withResolvers<void>();
-    const [waiter, wake] = [{ offset, resolve }, () => resolve()];
+    const waiter = { offset, resolve };
+    const wake = () => resolve();
     this.#waiting.add(waiter);
     signal.addEventListener('abort', wake);
     await promise;

@@ -42,7 +42,8 @@ export interface MetadataTopicOptions
   readonly writers: Brokers;
 }
 
-const [EARLIEST, LATEST] = [-2n, -1n];
+const EARLIEST = -2n;
+const LATEST = -1n;
 const FETCH_WAIT_MS = 500;
 const FETCH_BYTES = 1 << 20;
 const PRODUCE_TIMEOUT_MS = 10_000;
@@ -101,7 +102,8 @@ export class MetadataTopic {
     const partition = this.partitionFor(segments[0]!);
     if (partition === undefined) throw new StateError(`The topic ${REMOTE_LOG_METADATA_TOPIC} does not exist`);
 
-    const [timestamp, { nodeId }] = [clock.nowMs(), config()];
+    const timestamp = clock.nowMs();
+    const { nodeId } = config();
     const batch = buildBatch({
       records: segments.map((one) => ({ timestamp, key: null, value: encodeSegmentEvent(one, nodeId, timestamp) })),
     });

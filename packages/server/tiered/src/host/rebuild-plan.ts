@@ -134,7 +134,8 @@ async function planPartition(
   metadata: MetadataHistory,
   { store, signal, onSegment }: RebuildOptions & { onSegment(): void },
 ): Promise<PartitionPlan> {
-  const [added, problems] = [[] as RemoteSegment[], [] as string[]];
+  const added = [] as RemoteSegment[];
+  const problems = [] as string[];
   const counts = { unfinished: 0, passed: 0 };
 
   const examine = async ({ objectCount, hasManifest, ...named }: Listed): Promise<void> => {

@@ -34,7 +34,8 @@ export async function previewRebuild(
 ): Promise<RebuildPreview> {
   const finished = [...table.all()].filter(({ state }) => state === SegmentState.COPY_FINISHED);
   const newest = newestOf(finished);
-  const [problems, notes] = [[] as string[], [] as string[]];
+  const problems = [] as string[];
+  const notes = [] as string[];
   const history = newest && (await historyOf(newest, store, problems));
   const start = log?.startOffset ?? resumedStartOffset(table, history?.epochs ?? []);
   const end = newest?.nextOffset ?? start;

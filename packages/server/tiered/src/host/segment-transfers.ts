@@ -76,7 +76,8 @@ export class SegmentTransfers {
    */
   async copy(attempt: CopyAttempt, replica: TieredReplica, signal: AbortSignal): Promise<void> {
     const { counts, config } = this.#environment;
-    const [{ segment }, { log }] = [attempt, replica];
+    const { segment } = attempt;
+    const { log } = replica;
     const { version } = log.tier;
     const requireUnchanged = (): void => {
       signal.throwIfAborted();

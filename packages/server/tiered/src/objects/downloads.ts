@@ -62,7 +62,9 @@ export class Downloads {
     const { blockSize, fileSize } = segment;
     const runs: { readonly start: number; end: number }[] = [];
     for (const page of pageStarts(segment, start, Math.min(end, fileSize))) {
-      const [key, block, last] = [keyOf(segment, page), page - (page % blockSize), runs.at(-1)];
+      const key = keyOf(segment, page);
+      const block = page - (page % blockSize);
+      const last = runs.at(-1);
       if (page < (last?.end ?? 0) || this.#hasPage(key)) continue;
       const blockEnd = Math.min(block + blockSize, fileSize);
       if (last?.end === block && block % step !== 0) last.end = blockEnd;

@@ -97,7 +97,8 @@ async function open(settings: StoreSettings, context: SegmentStoreContext): Prom
     sizesOf: (segment) => masked(metadataCache.sizesOf(segment)),
     has: async (key, signal) => (await masked(objects.describe(key, signal))) !== undefined,
     async confirm(segment, signal) {
-      const [keys, sizes] = [keysOf(segment), await masked(metadataCache.sizesOf(segment))];
+      const keys = keysOf(segment);
+      const sizes = await masked(metadataCache.sizesOf(segment));
       for (const [index, size] of sizes.entries()) await masked(bucket.requireSize(keys[index]!, size, signal));
     },
     async delete(segment, signal) {

@@ -146,7 +146,8 @@ export class SegmentReader {
     following: Iterable<StoredSegment>,
   ): void {
     this.#requestAhead(reader, segment, position, window);
-    let [left, count] = [window - (segment.fileSize - position), 0];
+    let left = window - (segment.fileSize - position);
+    let count = 0;
     // Manifests are prefetched one window earlier than data, so that the data downloads need not wait for them.
     if (left <= -window) return;
     for (const next of following) {

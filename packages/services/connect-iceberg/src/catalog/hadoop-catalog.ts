@@ -97,7 +97,8 @@ export class HadoopCatalog implements Catalog<VersionedTable> {
   async commit(base: VersionedTable, updates: readonly Update[]): Promise<VersionedTable | undefined> {
     const { name, metadata: old } = base;
     const version = base.version + 1;
-    const [file, baseFile] = [this.#fileOf(name, version), this.#fileOf(name, base.version)];
+    const file = this.#fileOf(name, version);
+    const baseFile = this.#fileOf(name, base.version);
     const { deletes, kept } = retentionOf(old);
     const updated = updates.reduce(applyUpdate, old);
     const metadata = {

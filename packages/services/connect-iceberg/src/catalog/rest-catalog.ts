@@ -98,7 +98,8 @@ export class RestCatalog implements Catalog {
   }
 
   async *list(root: readonly string[]): AsyncGenerator<string> {
-    const [namespaces, budget] = [[root], { requests: MAX_LIST_REQUESTS }];
+    const namespaces = [root];
+    const budget = { requests: MAX_LIST_REQUESTS };
     for (const namespace of namespaces) {
       const children = await this.#url([]);
       if (namespace.length > 0) {

@@ -82,7 +82,8 @@ export class RestClient {
       response = await this.#send(url, text);
     }
 
-    const [{ status }, parsed] = [response, parseBody(response)];
+    const { status } = response;
+    const parsed = parseBody(response);
     if (response.ok && parsed !== undefined) {
       this.#hasSucceeded = true;
       return parsed as Body;
@@ -104,7 +105,8 @@ export class RestClient {
   }
 
   async #send(url: URL, body: string | undefined): Promise<ReceivedResponse> {
-    const [{ signal }, method] = [this.#context, body === undefined ? 'GET' : 'POST'];
+    const { signal } = this.#context;
+    const method = body === undefined ? 'GET' : 'POST';
     this.#context.checkUrl('iceberg.catalog.uri', url.href);
     const token = await this.#tokens?.current(signal);
     const unsigned = { ...this.#headers, ...(token && { authorization: `Bearer ${token.text}` }) };

@@ -71,7 +71,8 @@ function encodeValue(type: Type, schema: Schema, text: string | undefined): stri
 export function readBackfills(columns: readonly Column[], properties: Properties): Map<number, Backfill> {
   const backfills = new Map<number, Backfill>();
   for (const column of columns.filter((one) => propertyOf(one) in properties)) {
-    const [{ id, type }, name] = [column, propertyOf(column)];
+    const { id, type } = column;
+    const name = propertyOf(column);
     const { hex, lsn } = parseVersioned<{ hex: string; lsn?: string }>(
       'iceberg-backfill',
       properties[name]!,

@@ -39,7 +39,8 @@ export class KeySet {
   /** A missing bound excludes nothing. Writers disagree about the order of UUIDs, so their bounds are ignored. */
   mayBeIn({ lower_bounds, upper_bounds }: ContentFile): boolean {
     return this.#columns.every(({ id, type }, index) => {
-      const [min, max] = [metricOf(lower_bounds, id), metricOf(upper_bounds, id)];
+      const min = metricOf(lower_bounds, id);
+      const max = metricOf(upper_bounds, id);
       if (min === undefined || max === undefined || type === 'uuid') return true;
       return this.hasBetween(index, decodeScalar(type as string, min), decodeScalar(type as string, max));
     });
@@ -51,7 +52,8 @@ export class KeySet {
     this.#isSorted = true;
 
     const values = this.#values[index]!;
-    let [low, high] = [0, values.length];
+    let low = 0;
+    let high = values.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (compareScalars(values[middle]!, min) < 0) low = middle + 1;

@@ -3,8 +3,9 @@ import { liveCountOf, type Manifest, ownDeletesOf, partitionKeyOf, type ScannedF
 import { ancestorsOf, type Snapshot, type TableMetadata } from './metadata.ts';
 import type { TableOptions } from './table-properties.ts';
 
-/** A round of compaction reads about this many bytes and files, or else one large file. */
-export const [MAX_ROUND_SIZE, MAX_ROUND_FILES] = [128 * 2 ** 20, 200];
+// A round of compaction reads about this many bytes and files, or else one large file.
+export const MAX_ROUND_SIZE = 128 * 2 ** 20;
+export const MAX_ROUND_FILES = 200;
 export const MAX_MANIFEST_ENTRIES = 1000;
 export const MAX_EXPIRED = 100;
 const MIN_INPUT_FILES = 5;
@@ -80,7 +81,8 @@ function takeUpTo<Item>(items: readonly Item[], shareOf: (item: Item) => number)
 export function planExpiry(table: TableMetadata, options: TableOptions, nowMs: number): Snapshot[] {
   if (!options['gc.enabled']) return [];
   const maxAgeMs = options['history.expire.max-snapshot-age-ms'];
-  const [retained, reachable] = [new Set<Snapshot>(), new Set<Snapshot>()];
+  const retained = new Set<Snapshot>();
+  const reachable = new Set<Snapshot>();
 
   for (const ref of Object.values(table.refs)) {
     const history = [...ancestorsOf(table, ref['snapshot-id']).take(ref.type === 'tag' ? 1 : Number.POSITIVE_INFINITY)];

@@ -103,7 +103,8 @@ export function summarize(
 ): Properties {
   const summary: Record<string, string> = {};
   for (const [name, verb, count] of COUNTERS) {
-    const [gained, lost] = [sumOf(added, count), sumOf(removed, count)];
+    const gained = sumOf(added, count);
+    const lost = sumOf(removed, count);
     const total = (parent === undefined ? 0 : Number(parent[`total-${name}`])) + gained - lost;
     if (gained > 0) summary[`added-${name}`] = String(gained);
     if (lost > 0) summary[`${verb}-${name}`] = String(lost);

@@ -54,7 +54,8 @@ export function rowConverter(
   );
 
   const match = (names: readonly string[]) => {
-    const [sources, unknown]: [(string | undefined)[], string[]] = [columns.map(() => undefined), []];
+    const sources: (string | undefined)[] = columns.map(() => undefined);
+    const unknown: string[] = [];
     for (const name of names) {
       const index = find(columns, name);
       if (index === undefined) unknown.push(name);
@@ -127,7 +128,8 @@ function nestedConverter(
   }
 
   const map = schema?.type === 'map' ? schema : undefined;
-  const [convertKey, convertValue] = [child(0, map?.keys), child(1, map?.values)];
+  const convertKey = child(0, map?.keys);
+  const convertValue = child(1, map?.values);
   return (given) => {
     const entries = given instanceof Map ? [...given] : isFields(given) ? Object.entries(given) : undefined;
     return entries?.map(([key, value]) => ({ key: convertKey(key), value: convertValue(value) }));

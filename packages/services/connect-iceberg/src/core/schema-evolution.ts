@@ -66,7 +66,8 @@ const describe = (columns: readonly Column[]): string =>
 function isPromotion(from: string, to: string): boolean {
   if (baseOf(from) !== 'decimal' || baseOf(to) !== 'decimal')
     return ['int long', 'float double'].includes(`${from} ${to}`);
-  const [before, after] = [parametersOf(from), parametersOf(to)];
+  const before = parametersOf(from);
+  const after = parametersOf(to);
   return after[1] === before[1] && after[0] > before[0];
 }
 

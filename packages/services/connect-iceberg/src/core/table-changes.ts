@@ -65,7 +65,8 @@ export function planEvolution(
   rules: TableRules,
   previous: Schema | undefined,
 ): Update[] {
-  const [current, find] = [currentSchema(table), createFinder(table.properties, rules.ignoresCase)];
+  const current = currentSchema(table);
+  const find = createFinder(table.properties, rules.ignoresCase);
   const evolved = evolveColumns(current.fields, columnsOf(change, rules.forcesOptional), {
     find,
     lastColumnId: table['last-column-id'],
@@ -104,7 +105,8 @@ export function planEvolution(
  */
 export function findUnfilledColumns({ columns, find, table }: TableLayout, change: Change, previous: Schema): Column[] {
   const had = sourceFields({ ...change, rowSchema: previous }, columns, find);
-  const [sources, backfills] = [sourceFields(change, columns, find), readBackfills(columns, table.properties)];
+  const sources = sourceFields(change, columns, find);
+  const backfills = readBackfills(columns, table.properties);
   return columns.filter((column) => {
     const source = sources.get(column.id);
     return source !== undefined && !had.has(column.id) && !backfills.has(column.id) && hasBackfill(source);

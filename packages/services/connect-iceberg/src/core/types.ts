@@ -79,7 +79,8 @@ export function childrenOf(type: Type): readonly Column[] {
 /** The inverse of `childrenOf`. */
 export function nestedType(type: 'struct' | 'list' | 'map', children: readonly Column[]): Type {
   if (type === 'struct') return { type, fields: children };
-  const [first, { id, required, type: last }] = [children[0]!, children.at(-1)!];
+  const first = children[0]!;
+  const { id, required, type: last } = children.at(-1)!;
   if (type === 'list') return { type, 'element-id': id, element: last, 'element-required': required };
   return { type, 'key-id': first.id, key: first.type, 'value-id': id, value: last, 'value-required': required };
 }

@@ -60,7 +60,8 @@ const unreadable = ({ loaded }: TableView, path: string, { message }: Error): Er
 
 /** Returns the value of each column in case the file lacks it. An imported file may lack its partition columns. */
 function constantsOf({ metadata, properties }: TableView, file: ContentFile, columns: readonly Column[]): unknown[] {
-  const [{ fields }, backfills] = [specOf(metadata, file.specId), readBackfills(columns, properties)];
+  const { fields } = specOf(metadata, file.specId);
+  const backfills = readBackfills(columns, properties);
   return columns.map(({ id }) => {
     const index = fields.findIndex((field) => field['source-id'] === id && field.transform === 'identity');
     return index < 0 ? (backfills.get(id)?.value ?? null) : file.partition[index];

@@ -34,7 +34,8 @@ async function writeAvro(
   header: Record<string, string> & { 'avro.schema': string },
   values: readonly object[],
 ): Promise<number> {
-  const [{ write }, chunks] = [codecOf(header['avro.schema']), new Chunks(1 << 16)];
+  const { write } = codecOf(header['avro.schema']);
+  const chunks = new Chunks(1 << 16);
   for (const value of values) chunks.append(write(value, NO_PREFIX));
   const bytes = Buffer.concat(
     await writeContainer({ ...header, 'avro.codec': 'deflate', 'format-version': '2' }, chunks.finish(), view.context),
@@ -58,7 +59,8 @@ export async function readManifestList(view: TableView, snapshot: Snapshot | und
 /** Returns the live entries, with the values that they inherit from the manifest. */
 export async function readEntries(view: TableView, manifest: Manifest): Promise<Iterable<ManifestEntry>> {
   const { partition_spec_id: specId, sequence_number: inherited, manifest_path: path } = manifest;
-  const [entries, layout] = [await readAvro<ManifestEntry>(view, path), view.manifestLayout(specId)];
+  const entries = await readAvro<ManifestEntry>(view, path);
+  const layout = view.manifestLayout(specId);
 
   return (function* () {
     let count = 0;
@@ -86,7 +88,8 @@ export async function writeManifest(
   entries: readonly ManifestEntry[],
 ): Promise<Manifest> {
   const { specId, content } = entries[0]!.data_file;
-  const [layout, path] = [view.manifestLayout(specId), view.newLocation('metadata', '-m0.avro')];
+  const layout = view.manifestLayout(specId);
+  const path = view.newLocation('metadata', '-m0.avro');
   const encoded = entries.map((entry) => ({
     ...entry,
     data_file: { ...entry.data_file, partition: layout.encode(entry.data_file.partition) },

@@ -16,7 +16,8 @@ export type OpenStore = (options: S3StoreOptions) => ObjectStore | Promise<Objec
 const openS3: OpenStore = async (options) => new (await import('@skarab/object-store/s3')).S3Store(options);
 
 const ENCRYPTIONS = { s3: 'AES256', kms: 'aws:kms', 'dsse-kms': 'aws:kms:dsse' } as const;
-const [MAX_CACHED_FILES, MAX_CACHED_SIZE] = [500, 16_384];
+const MAX_CACHED_FILES = 500;
+const MAX_CACHED_SIZE = 16_384;
 /** A catalog may vend new credentials with every response, and each set has its own client. */
 const MAX_CLIENTS = 16;
 
@@ -54,7 +55,8 @@ export class Stores {
   /** `config` has Iceberg's catalog properties. */
   async bucket(bucket: string, config: Properties): Promise<ObjectStore> {
     const { 's3.endpoint': endpoint, 'client.region': region = config['s3.region'], 's3.sse.key': key } = config;
-    const [credentials, encryption] = [awsCredentialsOf(config, 's3.'), config['s3.sse.type']?.toLowerCase()];
+    const credentials = awsCredentialsOf(config, 's3.');
+    const encryption = config['s3.sse.type']?.toLowerCase();
     if (credentials === undefined && config['s3.remote-signing-enabled'] === 'true')
       throw new PermanentError(
         's3.remote-signing-enabled is not supported. Set iceberg.catalog.header.X-Iceberg-Access-Delegation=vended-credentials.',
@@ -128,7 +130,8 @@ export class Storage {
   }
 
   async readRange(location: string, position: number, size: number): Promise<Uint8Array> {
-    const [[store, key], bytes] = [await this.#locate(location), new Uint8Array(size)];
+    const [store, key] = await this.#locate(location);
+    const bytes = new Uint8Array(size);
     let filled = 0;
     const receive = (piece: Uint8Array): void => {
       bytes.set(piece, filled);

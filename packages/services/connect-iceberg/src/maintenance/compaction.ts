@@ -60,7 +60,8 @@ export async function compact(table: Table, view: TableView, groups: readonly Sc
   await table.commit(view.uuid, written, async (latest) => {
     const { files, dangling } = await scanFiles(latest, (file) => paths.has(file.file_path));
     const current = new Map(files.map((file) => [file.file_path, file]));
-    const [added, removed]: [ContentFile[], LiveFile[]] = [[], dangling.slice(0, MAX_ROUND_FILES)];
+    const added: ContentFile[] = [];
+    const removed: LiveFile[] = dangling.slice(0, MAX_ROUND_FILES);
     replacedCount = 0;
 
     for (const rewrite of rewrites) {
@@ -129,7 +130,8 @@ async function translateDeletes(
 
   let position = 0;
   for (const [index, file] of latest.entries()) {
-    const [before, after] = [await readDeletes(view, inputs[index]!), file && (await readDeletes(view, file))];
+    const before = await readDeletes(view, inputs[index]!);
+    const after = file && (await readDeletes(view, file));
     for (let row = 0; row < before.length; row++) {
       if (before[row] === 0) mask[position++] = after?.[row] ?? 1;
       else if (after?.[row] === 0) return undefined;

@@ -71,7 +71,8 @@ async function findUnusedFiles(view: TableView, expired: readonly Snapshot[]): P
   };
 
   const { snapshots } = view.metadata;
-  const [old, kept] = [await manifestsOf(expired), await manifestsOf(snapshots)];
+  const old = await manifestsOf(expired);
+  const kept = await manifestsOf(snapshots);
   const replaced = old.values().filter((manifest) => !kept.has(manifest.manifest_path));
   await visitFiles(expired, replaced, (file) => unused.set(canonicalOf(file), file));
   await visitFiles(snapshots, kept.values(), (file) => unused.delete(canonicalOf(file)));

@@ -89,7 +89,8 @@ export class Maintenance {
 
   /** Never rejects: records keep flowing, and the status shows the error. */
   async #check(table: Table): Promise<void> {
-    const [{ clock, logger, signal }, schedule] = [this.#context, this.#scheduleOf(table)];
+    const { clock, logger, signal } = this.#context;
+    const schedule = this.#scheduleOf(table);
     const { isDue } = schedule;
     if (!isDue && clock.monotonicMs() < schedule.checkAtMs) return;
     [schedule.isDue, schedule.checkAtMs] = [false, clock.monotonicMs() + CHECK_INTERVAL_MS / 2];

@@ -39,10 +39,8 @@ export async function writeSnapshot(
   const { head, metadata, context } = view;
   const id = Number(Buffer.from(context.random.bytes(8)).readBigUInt64LE() >> 11n);
   const inherited = (await readManifestList(view, head)).filter((manifest) => liveCountOf(manifest) > 0);
-  const [removedPaths, touched] = [
-    new Set(removed.map((file) => file.file_path)),
-    new Set(removed.map((file) => file.manifestPath)),
-  ];
+  const removedPaths = new Set(removed.map((file) => file.file_path));
+  const touched = new Set(removed.map((file) => file.manifestPath));
   const rewritten = new Set([
     ...inherited.filter((one) => touched.has(one.manifest_path)),
     ...planManifestMerge(inherited, view.options).flat(),

@@ -68,6 +68,7 @@ const NO_METRICS = {
 };
 
 function referencedFileOf(file: ContentFile): string | undefined {
-  const [min, max] = [metricOf(file.lower_bounds, PATH_COLUMN.id), metricOf(file.upper_bounds, PATH_COLUMN.id)];
+  const min = metricOf(file.lower_bounds, PATH_COLUMN.id);
+  const max = metricOf(file.upper_bounds, PATH_COLUMN.id);
   return file.referenced_data_file ?? (min !== undefined && max?.equals(min) ? min.toString() : undefined);
 }

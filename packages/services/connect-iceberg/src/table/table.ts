@@ -18,7 +18,8 @@ import { TableView } from './table-view.ts';
 /** The table has changed so that pending work no longer applies to it. */
 export class ObsoleteError extends RetriableError {}
 
-const [MAX_ATTEMPTS, MAX_ERRORS] = [40, 3];
+const MAX_ATTEMPTS = 40;
+const MAX_ERRORS = 3;
 const BACKOFF = { initialMs: 50, maxMs: 4000 };
 
 export class Table {
@@ -49,7 +50,8 @@ export class Table {
    * @throws PermanentError if it is not supported.
    */
   async refresh(): Promise<TableView | undefined> {
-    const [known, commitCount] = [this.view, this.#commitCount];
+    const known = this.view;
+    const commitCount = this.#commitCount;
     try {
       const loaded = await this.#catalog.load(this.name, known?.loaded);
       const view = loaded === known?.loaded ? known : loaded && this.#viewOf(loaded);

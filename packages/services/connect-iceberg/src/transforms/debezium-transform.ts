@@ -50,8 +50,10 @@ export const debeziumTransform = defineTransform({
       if (payload === undefined || !isFields(source))
         throw new DataError('DebeziumTransform needs an envelope with a row');
 
-      const [{ key, keySchema, origin }, envelope] = [record as Partial<SinkRecord>, record.value as Fields];
-      const [db, table] = [String(source['schema'] ?? source['db']), String(source['table'])];
+      const { key, keySchema, origin } = record as Partial<SinkRecord>;
+      const envelope = record.value as Fields;
+      const db = String(source['schema'] ?? source['db']);
+      const table = String(source['table']);
       const _cdc = {
         op: String(envelope['op']).replace(/[cr]/, 'i').toUpperCase(),
         ts: envelope['ts_ms'],

@@ -66,7 +66,8 @@ export class Assignment {
       // The view may only be out of date. After an error, the table is checked again when it next loads.
       await table.refresh().catch(() => {});
       for (const loss of this.#findLosses(table, added)) {
-        const [key, start] = [partitionName(loss.assigned), await this.#beginRefill(table, loss)];
+        const key = partitionName(loss.assigned);
+        const start = await this.#beginRefill(table, loss);
         if (start !== undefined && start.offset < (seeks.get(key)?.offset ?? loss.assigned.committedOffset!))
           seeks.set(key, start);
       }
@@ -119,7 +120,8 @@ export class Assignment {
       if (!counts.has(topic)) counts.set(topic, await context.partitionCount(topic).catch(() => undefined));
 
     return partitions.map(({ topic, partition }) => {
-      const [committed, count] = [offsets.get(partitionName({ topic, partition })), counts.get(topic)];
+      const committed = offsets.get(partitionName({ topic, partition }));
+      const count = counts.get(topic);
       const receipts = new Receipts(committed);
       receipts.partitionCount ??= count;
       const isRepartitioned = count !== undefined && count > receipts.partitionCount!;
@@ -129,7 +131,8 @@ export class Assignment {
 
   /** Returns the losses that a refill repairs without duplicating a row. */
   #findLosses(table: Table, partitions: readonly Assigned[]): Loss[] {
-    const [{ name, config, view }, { settings }] = [table, this.#dependencies.context];
+    const { name, config, view } = table;
+    const { settings } = this.#dependencies.context;
     // With dynamic routing, old records would bring back every table that was dropped on purpose.
     if (!table.isLoaded || settings['iceberg.tables.dynamic-enabled']) return [];
     if (view === undefined && !settings['iceberg.tables.auto-create-enabled']) return [];

@@ -75,7 +75,8 @@ export class Batch {
     if (this.#upserts === undefined) this.files.append(row!);
     else {
       // A source that is not exactly-once may repeat an update after the delete of its row, and then the delete too.
-      const [lsn, highest] = [change.lsn, BigInt(position.sourceLsn ?? -1)];
+      const lsn = change.lsn;
+      const highest = BigInt(position.sourceLsn ?? -1);
       const isRepeated = lsn !== undefined && lsn < highest;
       this.#upserts.add(change, row, isRepeated || headers?.some(({ name }) => name === SUPERSEDED) === true);
       if (lsn !== undefined && lsn > highest) position.sourceLsn = String(lsn);
@@ -88,7 +89,8 @@ export class Batch {
 
   /** @throws ObsoleteError if another task has committed records of the same partitions. */
   async commit(warnings: Properties): Promise<TableView> {
-    const [table, uuid] = [this.#table, this.layout.table['table-uuid']];
+    const table = this.#table;
+    const uuid = this.layout.table['table-uuid'];
     const current = await table.update(uuid, () => []);
     this.#checkOffsets(current);
     await this.#upserts?.writeRows(current);
@@ -139,7 +141,8 @@ export class Batch {
   }
 
   #keyOf(origin: RecordOrigin): string {
-    const [{ topic, partition, topicId }, last] = [origin, this.#last?.origin];
+    const { topic, partition, topicId } = origin;
+    const last = this.#last?.origin;
     if (last?.partition !== partition || last.topic !== topic || last.topicId !== topicId)
       this.#last = { origin, key: logKey({ topic, partition, logId: topicId ?? this.#clusterId }) };
     return this.#last!.key;

@@ -66,7 +66,8 @@ export class TableSink {
 
   /** The reasons why the table may differ from its source. */
   get warnings(): string[] {
-    const [{ view, config, isLoaded }, { assignment, context }] = [this.table, this.#dependencies];
+    const { view, config, isLoaded } = this.table;
+    const { assignment, context } = this.#dependencies;
     const isExpected = !context.settings['iceberg.tables.dynamic-enabled'] && assignment.hasReceipt(this.table);
     if (isLoaded && isExpected && !view?.offsets.commitCount) return ['It has been dropped.'];
     const all = {
@@ -151,7 +152,8 @@ export class TableSink {
   }
 
   #onWritten(layout: TableLayout, change: Change): void {
-    const [{ rowSchema, isCdc = false }, previous] = [change, this.#lastWrite?.rowSchema];
+    const { rowSchema, isCdc = false } = change;
+    const previous = this.#lastWrite?.rowSchema;
     this.#lastWrite = { rowSchema, isCdc };
     if (!isCdc || previous === undefined || previous === rowSchema) return;
     for (const column of findUnfilledColumns(layout, change, previous)) this.warn(columnWarning(column));
@@ -170,7 +172,8 @@ export class TableSink {
 
   /** Returns undefined if the change is skipped. */
   async #open(change: Change): Promise<TableView | undefined> {
-    const [{ table }, { settings, clock }] = [this, this.#dependencies.context];
+    const { table } = this;
+    const { settings, clock } = this.#dependencies.context;
     const creates = settings['iceberg.tables.auto-create-enabled'];
     if (creates || clock.monotonicMs() >= this.#missingUntilMs) {
       const view = await table.refresh();
@@ -230,7 +233,8 @@ export class TableSink {
     const { context, assignment } = this.#dependencies;
     const isRouted = Boolean(context.settings['iceberg.tables.route-field']);
     for (const [key, { position, startOffset }] of moved) {
-      const [stored, receipts] = [base.get(key)?.nextOffset ?? 0, assignment.receiptsOf(position)];
+      const stored = base.get(key)?.nextOffset ?? 0;
+      const receipts = assignment.receiptsOf(position);
       const receipt = receipts?.get(this.table.name, this.table.config.branch);
       const hasLostCommits = receipt?.logId === position.logId && receipt.nextOffset > stored;
       const needsStart = !isRouted && (this.#lastWrite?.isCdc || (beganEmpty && receipts?.isErased));

@@ -66,7 +66,8 @@ export class Upserts {
       return;
     }
 
-    const [removed, key] = [this.#layout.removedKeyOf(change), given && this.#layout.keyOf(given)];
+    const removed = this.#layout.removedKeyOf(change);
+    const key = given && this.#layout.keyOf(given);
     const partial = given?.includes(undefined) ? { row: given, record: change.record, isSuperseded } : undefined;
     const row = partial === undefined ? given : this.#completeFromBatch(identityOf(key!), partial);
     if (row !== undefined) this.#layout.partitionOf(row);

@@ -55,10 +55,8 @@ export class CheckpointTask implements SourceTask {
 
   constructor(context: Context) {
     const { settings, properties, metrics, clock } = context;
-    const [isListed, isConfined] = [
-      createFilter(settings.topics, settings['topics.exclude']),
-      createConfinementFilter(settings),
-    ];
+    const isListed = createFilter(settings.topics, settings['topics.exclude']);
+    const isConfined = createConfinementFilter(settings);
 
     this.#context = context;
     this.#groups = readAssignedGroups(properties);
@@ -154,7 +152,8 @@ export class CheckpointTask implements SourceTask {
     for (const { groupId: group, isShareGroup, offsets } of groups) {
       for (const { topic, partition, offset: upstreamOffset, metadata } of offsets) {
         const remote = { topic: this.#policy.remote(topic), partition };
-        const [sourceId, targetId] = [sourceIds.get(topic), logs.get(partitionName(remote))?.topicId];
+        const sourceId = sourceIds.get(topic);
+        const targetId = logs.get(partitionName(remote))?.topicId;
         if (sourceId === undefined || targetId === undefined || !this.#isTopic(topic)) continue;
 
         const map = this.#mapReader.map.of({ topic, partition });

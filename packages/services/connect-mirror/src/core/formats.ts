@@ -127,7 +127,8 @@ export function encodeSync({ topic, partition, upstreamOffset, downstreamOffset 
 }
 
 export function decodeSync(record: KeyAndValue): OffsetSync {
-  const [key, value] = [new Fields(record.key), new Fields(record.value)];
+  const key = new Fields(record.key);
+  const value = new Fields(record.value);
   return {
     topic: key.string(),
     partition: key.integer(4),
@@ -158,7 +159,8 @@ export function encodeCheckpoint({
 }
 
 export function decodeCheckpoint(record: KeyAndValue): Checkpoint {
-  const [key, value] = [new Fields(record.key), new Fields(record.value)];
+  const key = new Fields(record.key);
+  const value = new Fields(record.value);
   if (value.integer(2) !== VERSION) throw new CorruptDataError('the checkpoint has an unknown version');
   const names = { group: key.string(), topic: key.string(), partition: key.integer(4) };
   const offsets = { upstreamOffset: value.integer(8), downstreamOffset: value.integer(8) };

@@ -86,7 +86,8 @@ export class PartitionMap implements TopicPartition {
       (low, [start, end]) => (committed <= end ? Math.min(low, start) : low),
       committed,
     );
-    const [runs, syncs] = [this.runsOf(ids), this.#syncs];
+    const runs = this.runsOf(ids);
+    const syncs = this.#syncs;
     const bySyncs = runs !== undefined || this.#syncedMs > this.#mappedMs ? syncs.translate(offset) : undefined;
     const byRuns = runs?.translate(offset);
     if (runs === undefined || byRuns === undefined) return bySyncs;

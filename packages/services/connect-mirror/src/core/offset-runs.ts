@@ -50,7 +50,8 @@ export const upstreamEnd = (run: Run): number => run.upstreamOffset + run.length
 export const downstreamEnd = (run: Run): number => run.downstreamOffset + run.length;
 
 const FIELDS_PER_RUN = 3;
-const [UPSTREAM, DOWNSTREAM] = [0, 1];
+const UPSTREAM = 0;
+const DOWNSTREAM = 1;
 const KEPT_SHARE = 0.75;
 
 /** The runs of one partition, in ascending order of both upstream and downstream offsets. */
@@ -201,7 +202,8 @@ export class OffsetRuns {
 
   /** Returns the number of runs that start at or before an offset of one side. */
   #countUpTo(offset: number, side = UPSTREAM): number {
-    let [low, high] = [0, this.length];
+    let low = 0;
+    let high = this.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (this.#fields[middle * FIELDS_PER_RUN + side]! <= offset) low = middle + 1;

@@ -41,7 +41,8 @@ const numberOf = (value: unknown): number | undefined => (typeof value === 'numb
 export function parsePosition(stored: SourceKey | undefined): StoredPosition | undefined {
   checkVersion('mirror-offset', stored?.['version'], 'the source offset of a partition');
   if (typeof stored?.['offset'] !== 'number') return undefined;
-  const [offset, timestamp] = [numberOf(stored['lastOffset']), numberOf(stored['lastTimestamp'])];
+  const offset = numberOf(stored['lastOffset']);
+  const timestamp = numberOf(stored['lastTimestamp']);
   return {
     ...(offset !== undefined && timestamp !== undefined && { lastRecord: { offset, timestamp } }),
     offset: Math.max(0, stored['offset'] + 1),

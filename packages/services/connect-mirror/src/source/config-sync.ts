@@ -56,7 +56,8 @@ export class ConfigSync {
   /** Creates the ACLs that the remote topics lack. A source cluster without an authorizer counts as having no ACLs. */
   async syncAcls(): Promise<void> {
     const { settings, signal, logger } = this.#context;
-    const [policy, classify] = [createReplicationPolicy(settings), createTopicClassifier(settings)];
+    const policy = createReplicationPolicy(settings);
+    const classify = createTopicClassifier(settings);
     const filter = { resourceType: 'TOPIC', patternType: 'LITERAL', signal } as const;
     const originals = await this.#source.describeAcls(filter).catch((error: unknown) => {
       if (hasCode(error, 'SECURITY_DISABLED')) return [];

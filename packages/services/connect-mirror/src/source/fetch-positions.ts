@@ -189,7 +189,8 @@ export class FetchPositions {
       next = truncatedTo;
       partition.truncated = [truncatedTo, Math.max(offset, partition.truncated?.[1] ?? 0)];
     } else {
-      const [start, end] = [await offsetAt('earliest'), await offsetAt('latest')];
+      const start = await offsetAt('earliest');
+      const end = await offsetAt('latest');
       next = offset >= start && offset <= end ? offset : start;
       if (offset < start) await report('retention', offset, start - 1);
       // The log was truncated at an unknown offset, so any record may be new. Replicate the partition from its start

@@ -94,7 +94,8 @@ export class LagWatch {
 
     for (const partition of started) {
       const name = partitionName(partition);
-      const [end, readableEnd] = [ends.get(name), readableEnds.get(name)];
+      const end = ends.get(name);
+      const readableEnd = readableEnds.get(name);
       partition.endOffset = end;
       if (partition.lag === 0) partition.copiedUntilMs = askedMs;
       if (readableEnd !== undefined) map?.release(partition, readableEnd);

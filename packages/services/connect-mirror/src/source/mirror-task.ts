@@ -45,7 +45,8 @@ const END_INTERVAL_MS = 1000;
 const CHECK_INTERVAL_MS = 5000;
 
 function assignedPartitions({ settings, properties, logger }: Context): MirroredPartition[] {
-  const [policy, classify] = [createReplicationPolicy(settings), createTopicClassifier(settings)];
+  const policy = createReplicationPolicy(settings);
+  const classify = createTopicClassifier(settings);
   return readAssignedNames(properties, PARTITIONS_PROPERTY).flatMap((name) => {
     const dash = name.lastIndexOf('-');
     const source = { topic: name.slice(0, dash), partition: Number(name.slice(dash + 1)) };

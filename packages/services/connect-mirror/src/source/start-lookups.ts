@@ -82,7 +82,8 @@ async function lookUpFacts(context: Context, { source, target }: Admins, partiti
 
   const found = new Map<MirroredPartition, StartFacts>();
   for (const [index, partition] of partitions.entries()) {
-    const [sourceId, topicId] = [sourceIds.get(partition.topic), targetIds.get(partition.remoteTopic)];
+    const sourceId = sourceIds.get(partition.topic);
+    const topicId = targetIds.get(partition.remoteTopic);
     const endOffset = targetEnds.get(partitionName(partition.remote));
     const copy = topicId === undefined || endOffset === undefined ? undefined : { topicId, endOffset };
     if (sourceId === undefined) partition.blockage = waitsFor(partition, 'its topic does not exist');
@@ -138,7 +139,8 @@ async function lookUpOffsets(context: Context, source: Admin, partitions: readon
   return new Map(
     partitions.flatMap((partition) => {
       const name = partitionName(partition);
-      const [earliest, initial] = [starts.get(name), ofGroup.get(name) ?? initials.get(name)];
+      const earliest = starts.get(name);
+      const initial = ofGroup.get(name) ?? initials.get(name);
       return earliest === undefined || initial === undefined ? [] : [[partition, { earliest, initial }] as const];
     }),
   );

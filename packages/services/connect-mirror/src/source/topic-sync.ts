@@ -211,7 +211,8 @@ class TopicSync {
 
   async #addPartitions(topics: readonly TopicDescription[], counts: Map<string, number>): Promise<void> {
     for (const { name, partitions } of topics) {
-      const [topic, total] = [this.#policy.remote(name), partitions.length];
+      const topic = this.#policy.remote(name);
+      const total = partitions.length;
       await this.#target.createPartitions({ topic, total }, this.#limits).then(
         () => counts.set(topic, total),
         (error: unknown) => warn(this.#context, 'cannot add partitions to a remote topic', error),

@@ -51,12 +51,14 @@ function configuredSchema(text: string | null, reader: JsonReader): Schema | und
 }
 
 function create({ settings: values, logger }: PluginContext<typeof settings>): HeaderConverter {
-  const [hasSchemas, replacesNullWithDefault] = [values['schemas.enable'], values['replace.null.with.default']];
+  const hasSchemas = values['schemas.enable'];
+  const replacesNullWithDefault = values['replace.null.with.default'];
   const decimalFormat = values['decimal.format'] === 'NUMERIC' ? 'numeric' : 'base64';
   const warn = defaultWarning(logger);
   const writer = new JsonWriter({ decimalFormat, replacesNullWithDefault }, warn);
   const reader = new JsonReader({ replacesNullWithDefault }, warn);
-  const [writeEnvelope, envelopes] = [envelopeWriter(writer), new EnvelopeReader(reader, values['schemas.cache.size'])];
+  const writeEnvelope = envelopeWriter(writer);
+  const envelopes = new EnvelopeReader(reader, values['schemas.cache.size']);
   const configured = configuredSchema(values['schema.content'], reader);
 
   return {

@@ -2,7 +2,8 @@
 import { Buffer } from 'node:buffer';
 import { PermanentError } from '@skarab/connector';
 
-const [LF, CR] = [0x0a, 0x0d];
+const LF = 0x0a;
+const CR = 0x0d;
 /**
  * The maximum size of a line, so that a file without line breaks cannot exhaust memory. It is far above the brokers'
  * default limit on record size.

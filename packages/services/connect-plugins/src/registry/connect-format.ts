@@ -51,7 +51,8 @@ export function symbolsOf({ parameters = {} }: Schema, name: string): [symbol: s
   );
 }
 
-const [MAX_NODES, MAX_NESTING] = [100_000, 100];
+const MAX_NODES = 100_000;
+const MAX_NESTING = 100;
 
 /**
  * Guards the conversion of a registry schema to a Connect schema, which must be a tree. It rejects recursive schemas,

@@ -53,12 +53,11 @@ function createAuth({ settings, clock }: RegistryContext, tls: TlsFiles) {
 async function createSerdeOptions(context: RegistryContext, isKey: boolean): Promise<SerdeOptions> {
   const { settings, properties } = context;
   const tls = await loadTls('schema.registry.', settings);
-  const [cluster, pool] = [settings['bearer.auth.logical.cluster'], settings['bearer.auth.identity.pool.id']];
-  const [autoRegister, schemaId, ttl] = [
-    settings['auto.register.schemas'],
-    settings['use.schema.id'],
-    settings['latest.cache.ttl.sec'],
-  ];
+  const cluster = settings['bearer.auth.logical.cluster'];
+  const pool = settings['bearer.auth.identity.pool.id'];
+  const autoRegister = settings['auto.register.schemas'];
+  const schemaId = settings['use.schema.id'];
+  const ttl = settings['latest.cache.ttl.sec'];
 
   const registry = new SchemaRegistry({
     url: settings['schema.registry.url'],
@@ -145,8 +144,10 @@ export async function openConverter(
   const writers = perSchema((schema: Schema) => createSerde(schema, format.schemaText(schema)));
   const schemalessText = format.schemaText(undefined);
   const takesSchemaless = schemalessText !== undefined || options.useLatest || options.schemaId !== undefined;
-  const [schemaless, readers] = [createSerde(undefined, schemalessText), createSerde(undefined, undefined)];
-  const [versions, idHeader] = [new SubjectVersions(options, isKey), schemaHeader(isKey)];
+  const schemaless = createSerde(undefined, schemalessText);
+  const readers = createSerde(undefined, undefined);
+  const versions = new SubjectVersions(options, isKey);
+  const idHeader = schemaHeader(isKey);
 
   // The schema ID is a part of a key's bytes, and so decides its partition. So a key keeps the text that an older
   // converter has registered.

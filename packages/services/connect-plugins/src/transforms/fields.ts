@@ -22,7 +22,8 @@ export const replaceField = keyAndValue(
     ...nullSetting,
   },
   (context) => {
-    const [excluded, included] = [new Set(context.settings.exclude), new Set(context.settings.include)];
+    const excluded = new Set(context.settings.exclude);
+    const included = new Set(context.settings.include);
     const renames = new Map(context.settings.renames.map((rename) => rename.split(':') as [string, string]));
     const isKept = (name: string): boolean => !excluded.has(name) && (included.size === 0 || included.has(name));
     const renamed = (name: string): string => renames.get(name) ?? name;

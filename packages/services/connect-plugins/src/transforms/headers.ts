@@ -55,7 +55,8 @@ export const headerFrom = keyAndValue(
         "'fields' config must have the same number of elements as 'headers' config.",
       );
 
-    const [purpose, copy] = [`header ${operation}`, copier(context)];
+    const purpose = `header ${operation}`;
+    const copy = copier(context);
     const rest = rebuilder(purpose, (schema) =>
       createLayout(schema.fields.filter(({ name }) => !fields.includes(name)).map(copy), schemaMetadataOf(schema)),
     );

@@ -124,8 +124,11 @@ export const timestampConverter = keyAndValue('TimestampConverter', settings, (c
       'TimestampConverter requires format option to be specified when using string timestamps',
     );
 
-  const [read, write, copy] = [reader(context), writer(context), copier(context)];
-  const [required, optional] = [TARGETS[target](), TARGETS[target]({ optional: true })];
+  const read = reader(context);
+  const write = writer(context);
+  const copy = copier(context);
+  const required = TARGETS[target]();
+  const optional = TARGETS[target]({ optional: true });
   const targetOf = (schema: Schema): Schema => (schema.optional ? optional : required);
   const convert = (data: Data): unknown => (data.value === null ? null : write(read(data)));
 

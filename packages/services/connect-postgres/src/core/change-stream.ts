@@ -28,7 +28,7 @@
 import { DataError, type SourceItem, type SourceKey, type SourcePosition } from '@skarab/connector';
 import type { CaptureConfig } from './capture.ts';
 import { formatLsn, type Lsn } from './lsn.ts';
-import { compact, type WalIdentity, type ResumePoint, recordsSent } from './offset.ts';
+import { compact, type ResumePoint, recordsSent, type WalIdentity } from './offset.ts';
 import type { Begin, LogicalMessage, Message, RowChange, Truncate } from './pgoutput.ts';
 import { type DraftRecord, type RecordFactory, type SourceInfo, sequenceStartOf, timeOf } from './record-factory.ts';
 import type { Table } from './table.ts';

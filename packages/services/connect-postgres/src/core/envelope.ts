@@ -5,8 +5,10 @@ import { debezium, OPTIONAL } from './types/column-type.ts';
 /** The Debezium version whose record format this connector reproduces. */
 export const DEBEZIUM_VERSION = '3.7.1.Final';
 
-const [string, optionalString] = [schemaOf.string(), schemaOf.string(OPTIONAL)];
-const [int64, optionalInt64] = [schemaOf.int64(), schemaOf.int64(OPTIONAL)];
+const string = schemaOf.string();
+const optionalString = schemaOf.string(OPTIONAL);
+const int64 = schemaOf.int64();
+const optionalInt64 = schemaOf.int64(OPTIONAL);
 
 const SNAPSHOT_MARKS = [
   'true',

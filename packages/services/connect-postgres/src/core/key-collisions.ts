@@ -44,7 +44,8 @@ export class KeyCollisions {
       if (!texts.every((text) => typeof text === 'string')) return undefined;
       return `(${info.key.map(quoteIdentifier)}) = (${texts.map(quoteLiteral)})`;
     };
-    const [left, taken] = [conditionOf(change.before), conditionOf(withOldValues(change))];
+    const left = conditionOf(change.before);
+    const taken = conditionOf(withOldValues(change));
     if (left === taken) return;
     const keys = getOrInsert(this.#byTable, id, (): Keys => ({ taken: new Set(), filter: '' }));
     const isFull = keys.taken.size >= MAX_TAKEN;

@@ -105,7 +105,9 @@ export function readOffset(offset: SourceKey): StoredOffset {
 }
 
 function parseResumePoint(offset: SourceKey): ResumePoint | undefined {
-  const [xid, lsn, type] = [readInteger(offset, 'txId'), readInteger(offset, 'lsn'), String(offset['messageType'])];
+  const xid = readInteger(offset, 'txId');
+  const lsn = readInteger(offset, 'lsn');
+  const type = String(offset['messageType']);
   if (xid === undefined || lsn === undefined || !IN_TRANSACTION.includes(type)) return undefined;
   const fixedCount = { BEGIN: -1, MESSAGE: 0, TRUNCATE: 1 }[type];
   return {

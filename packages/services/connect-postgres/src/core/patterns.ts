@@ -21,7 +21,8 @@ export function matchesAny(patterns: readonly JavaPattern[], name: string): bool
 
 /** Returns a filter for an include list and an exclude list. An empty list has no effect. */
 export function nameFilter(include: string | null, exclude: string | null = null): (name: string) => boolean {
-  const [included, excluded] = [compilePatterns(include), compilePatterns(exclude)];
+  const included = compilePatterns(include);
+  const excluded = compilePatterns(exclude);
   return (name) => (included.length === 0 || matchesAny(included, name)) && !matchesAny(excluded, name);
 }
 

@@ -232,7 +232,10 @@ function decodeRowChange(kind: RowChange['kind'], lsn: Lsn, reader: Reader, isNe
 }
 
 function decodeRelation(reader: Reader): Relation {
-  const [id, schema, name, identity] = [reader.uint32(), reader.name(), reader.name(), reader.letter()];
+  const id = reader.uint32();
+  const schema = reader.name();
+  const name = reader.name();
+  const identity = reader.letter();
   const columns = Array.from({ length: reader.uint16() }, () => ({
     isIdentity: reader.flag(),
     name: reader.name(),

@@ -71,7 +71,8 @@ export class SnapshotWindow {
 
   #apply(change: RowChange): void {
     const next = withOldValues(change);
-    const [oldKey, key] = [change.before && this.#keyOf(change.before), next && this.#keyOf(next)];
+    const oldKey = change.before && this.#keyOf(change.before);
+    const key = next && this.#keyOf(next);
     const row = this.#rows.get(oldKey ?? key!);
     if (oldKey !== undefined && oldKey !== key) this.#rows.delete(oldKey);
     if (next === undefined) return;

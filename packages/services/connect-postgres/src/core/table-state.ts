@@ -125,7 +125,8 @@ export function gapBetween(
   facts: TableFacts,
   isPublicationAltered: boolean,
 ): GapKind | undefined {
-  const [wasPublished, isPublished] = [known.membership !== '', now.membership !== ''];
+  const wasPublished = known.membership !== '';
+  const isPublished = now.membership !== '';
   if (!wasPublished) return isPublished ? 'l' : undefined;
   if (known.id !== now.id) return 'R';
   if (!isPublished) return known.membership.startsWith(IMPLIED) ? undefined : 'U';
@@ -156,7 +157,8 @@ function hasReusedName(known: TableState, now: TableState): boolean {
 }
 
 function topicGap(known: TableState, now: TableState): GapKind | undefined {
-  const [[oldName, oldId, oldCount], [name, id, count]] = [known.topic.split(':'), now.topic.split(':')];
+  const [oldName, oldId, oldCount] = known.topic.split(':');
+  const [name, id, count] = now.topic.split(':');
   if (oldName !== name) return undefined;
   if (oldId !== id) return 'd';
   return Number(count) > Number(oldCount) ? 'p' : undefined;

@@ -108,7 +108,8 @@ export class TableWatch {
   /** Compares the catalog with the last check, and records the gaps. */
   update({ tables, highestId, xmin, ...publication }: CatalogFacts): void {
     const before = this.#header;
-    const [version, owner] = [hashOf(publication.version), hashOf(publication.owner)];
+    const version = hashOf(publication.version);
+    const owner = hashOf(publication.owner);
     const isAltered = before !== undefined && before.version !== version && before.owner === owner;
     this.#header = { highestId, version, owner, xmin };
     this.#names = new Map(tables.map(({ table }) => [keyOf(table), table]));
@@ -190,7 +191,8 @@ export class TableWatch {
    * another name since the last check, so its topic lacks those changes.
    */
   onStreamed(table: string, id: number): boolean {
-    const [key, text] = [keyOf(table), id.toString(36)];
+    const key = keyOf(table);
+    const text = id.toString(36);
     const [, renamed] = this.#entries.entries().find((pair) => pair[1].id === text && pair[0] !== key) ?? [];
     if (renamed === undefined || renamed.gap !== undefined) return false;
     renamed.gap = { kind: 'R' };

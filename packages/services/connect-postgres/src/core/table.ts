@@ -107,7 +107,8 @@ export class Table {
    */
   detectNewEnumLabel(tuple: Tuple): boolean {
     for (const { index, labels, isArray } of this.#enums) {
-      const [text, { size }] = [tuple[index], labels];
+      const text = tuple[index];
+      const { size } = labels;
       if (typeof text !== 'string') continue;
       if (isArray) for (const label of labelsIn(text)) labels.add(label);
       else labels.add(text);

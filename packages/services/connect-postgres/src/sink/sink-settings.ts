@@ -8,7 +8,9 @@ import type { SinkOptions } from './core/sink-options.ts';
 
 // biome-ignore lint/suspicious/noTemplateCurlyInString: users write this placeholder in their configurations.
 const TOPIC = '${topic}';
-const [database, rows, tables] = [{ group: 'Database' }, { group: 'Rows' }, { group: 'Tables' }];
+const database = { group: 'Database' };
+const rows = { group: 'Rows' };
+const tables = { group: 'Tables' };
 
 const onlyDefault = (documentation: string, value: string, allowed: RegExp) =>
   setting.string(documentation, {

@@ -73,7 +73,8 @@ export class PostgresSinkTask implements SinkTask {
     this.#reader = new ChangeReader(options);
     this.#isPlaceholder = placeholderTest(options.placeholder);
 
-    const [{ metrics }, counts] = [context, this.#counts];
+    const { metrics } = context;
+    const counts = this.#counts;
     const count = (name: string, help: string, read: () => number): void =>
       metrics.counter(`postgres_sink_${name}_total`, help, read);
     count('written_records', 'Records that were applied to a table.', () => counts.written);
@@ -223,7 +224,8 @@ export class PostgresSinkTask implements SinkTask {
 
   async #put(session: SinkSession, records: readonly SinkRecord[]): Promise<void> {
     this.#checkRewinds();
-    const [{ tables }, slice] = [session, new TimeSlice(this.#context.clock)];
+    const { tables } = session;
+    const slice = new TimeSlice(this.#context.clock);
     const rows: Row[] = [];
     let previous: LogPosition | undefined;
     let isNew = false;

@@ -48,7 +48,8 @@ export class Tables {
    * @throws the errors of `Connection`.
    */
   async prepare({ shape: given, kind, record }: Change, offsets: OffsetTable | undefined): Promise<Target | undefined> {
-    let [shape, table] = [given, await this.#describe(given)];
+    let shape = given;
+    let table = await this.#describe(given);
     const exact = table === undefined && given.exact !== undefined ? await this.#describe(given.exact) : undefined;
     if (exact !== undefined) [shape, table] = [given.exact!, exact];
     if (table === undefined && this.#options.createsTables && (await offsets?.followsDropped(record.origin)))

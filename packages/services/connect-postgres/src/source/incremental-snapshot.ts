@@ -102,7 +102,8 @@ export class IncrementalSnapshot {
    */
   async *closeWindow(): AsyncGenerator<SourceItem[]> {
     const { context, queue, records, batchLength } = this.#dependencies;
-    const [window, stream] = [this.window!, this.#stream];
+    const window = this.window!;
+    const stream = this.#stream;
     this.window = undefined;
     if (window.isStale) return;
 

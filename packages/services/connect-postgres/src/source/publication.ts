@@ -60,7 +60,8 @@ export async function readPublication(connection: Connection, name: string): Pro
 export async function preparePublication(connection: Connection, dependencies: CaptureDependencies): Promise<void> {
   const { context, catalog, capture, watch } = dependencies;
   const { settings, logger } = context;
-  const [name, mode] = [settings['publication.name'], settings['publication.autocreate.mode']];
+  const name = settings['publication.name'];
+  const mode = settings['publication.autocreate.mode'];
   const existing = await readPublication(connection, name);
   const all = (await catalog.allTables(connection)).filter(({ isLogged }) => isLogged);
   const captured = all.filter((table) => capture.filters.hasTable(table));
@@ -91,7 +92,8 @@ export async function preparePublication(connection: Connection, dependencies: C
   if (/[ud]/.test(existing?.operations ?? 'ud'))
     await giveIdentities(connection, dependencies, all.filter(isPublished));
 
-  const [quoted, list] = [quoteIdentifier(name), wanted.map((table) => `only ${quoteTable(table)}`).join(', ')];
+  const quoted = quoteIdentifier(name);
+  const list = wanted.map((table) => `only ${quoteTable(table)}`).join(', ');
   if (existing !== undefined) {
     if (wanted.length > 0) await connection.query(`alter publication ${quoted} add table ${list}`);
     return;

@@ -26,7 +26,8 @@ function describeRisk(slot: Slot, warnBytes: number): string | undefined {
 /** Checks the slot periodically, updates its metrics and logs warnings, until the signal aborts. Never rejects. */
 export async function guardSlot(context: SourceContext): Promise<void> {
   const { settings, clock, logger, metrics, signal } = context;
-  const [name, intervalMs] = [settings['slot.name'], settings['slot.guard.interval.ms']];
+  const name = settings['slot.name'];
+  const intervalMs = settings['slot.guard.interval.ms'];
   let slot: Slot | undefined;
   let warned = { risk: '', atMs: 0 };
 

@@ -122,7 +122,8 @@ function fieldDropper(given: Settings): (record: ConnectRecord) => ConnectRecord
     const fields = schema.fields.filter(
       (field) => !names.includes(field.name) || (given['drop.fields.keep.schema.compatible'] && !field.schema.optional),
     );
-    const [known, id] = [variants(schema), JSON.stringify(fields.map(({ name }) => name))];
+    const known = variants(schema);
+    const id = JSON.stringify(fields.map(({ name }) => name));
     if (known.size >= 1000) known.clear();
     if (!known.has(id)) known.set(id, { ...schema, fields });
     return [known.get(id), Object.fromEntries(fields.map(({ name }) => [name, (value as Struct)[name]]))];

@@ -46,7 +46,8 @@ const settingsWith = (keyField: string) => ({
  * not match.
  */
 function createRoute(old: string, settings: SettingsOf<ReturnType<typeof settingsWith>>) {
-  const [keyRegex, keyReplacement] = [settings['key.field.regex'], settings['key.field.replacement']];
+  const keyRegex = settings['key.field.regex'];
+  const keyReplacement = settings['key.field.replacement'];
   const added = settings['key.enforce.uniqueness']
     ? [{ name: settings['key.field.name'], schema: schemaOf.string() }]
     : [];

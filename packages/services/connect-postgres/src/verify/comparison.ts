@@ -94,7 +94,9 @@ export async function compare(original: Original, replica: Replica, options: Com
     signal.throwIfAborted();
     const found = await replica.read(rows.map(({ key }) => key));
     for (const [index, { key, tuple }] of rows.entries()) {
-      const [id, expected, actual] = [JSON.stringify(key), tuple && replica.digest(tuple), found[index]];
+      const id = JSON.stringify(key);
+      const expected = tuple && replica.digest(tuple);
+      const actual = found[index];
       const known = suspects.get(id);
       if (versionOf(expected) === versionOf(actual) || known?.versions.has(versionOf(actual))) suspects.delete(id);
       else if (!reported.has(id)) {

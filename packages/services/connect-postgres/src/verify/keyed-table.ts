@@ -12,8 +12,9 @@ export interface KeyedQuery {
   readonly values: readonly string[];
 }
 
-/** A chunk has at most this many rows, and about this many bytes. */
-const [MAX_CHUNK_LENGTH, CHUNK_SIZE] = [1000, 8 << 20];
+// A chunk has at most this many rows, and about this many bytes.
+const MAX_CHUNK_LENGTH = 1000;
+const CHUNK_SIZE = 8 << 20;
 
 /** Returns a short digest of a value. Short values stand for themselves, which saves the time of hashing. */
 export const digestOf = (text: string | null): string =>
@@ -32,7 +33,8 @@ export class KeyedTable implements Original {
 
   async *scan(values = this.#query.values): AsyncGenerator<SourceRow[]> {
     const names = this.#names;
-    let [after, limit]: [Key, number] = [[], 16];
+    let after: Key = [];
+    let limit: number = 16;
     for (;;) {
       const range = after.length === 0 ? 'true' : `(${names}) > (${after.map((_, index) => `$${index + 1}`)})`;
       const rows = await this.#connection.query(

@@ -111,7 +111,8 @@ function mapNonNullField(element: SchemaElement, schema: Schema): Node {
   }
 
   if (schema.type === 'map') {
-    const [key, value] = [mapField('key', { ...schema.keys, optional: false }), mapField('value', schema.values)];
+    const key = mapField('key', { ...schema.keys, optional: false });
+    const value = mapField('value', schema.values);
     const entries = buildGroup({ name: 'key_value', repetition_type: 'REPEATED' }, [key, value]);
     const convert = (map: unknown): unknown =>
       Array.from(map as Map<unknown, unknown>, (entry) => ({

@@ -12,7 +12,8 @@ const ROW_GROUP_SIZE = 8 * 2 ** 20;
 function write({ codec, elements, blocks }: ParquetRequest): Uint8Array[] {
   const file = new ParquetFileWriter(elements, codec);
   const parts: Uint8Array[] = [];
-  let [start, size] = [0, 0];
+  let start = 0;
+  let size = 0;
   for (const [index, block] of blocks.entries()) {
     size += block.length;
     if (size < ROW_GROUP_SIZE && index < blocks.length - 1) continue;

@@ -103,7 +103,8 @@ export class ConfigState {
 
   #applyFields(kind: string, name: string, fields: Fields): ConfigCommand | undefined {
     if (kind === 'restart-connector') {
-      const [includeTasks, onlyFailed] = [fields['include-tasks'] === true, fields['only-failed'] === true];
+      const includeTasks = fields['include-tasks'] === true;
+      const onlyFailed = fields['only-failed'] === true;
       return { kind: 'restart', connector: name, includeTasks, onlyFailed };
     }
     if (kind === 'logger-cluster') return { kind: 'logLevel', namespace: name, level: requireString(fields, 'level') };

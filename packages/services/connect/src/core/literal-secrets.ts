@@ -72,7 +72,8 @@ export class LiteralSecrets {
    * @throws ConnectError 400 if the request changes the plugin or an address, which could send the secret elsewhere.
    */
   restoreSecrets(given: Properties, stored: Properties | undefined): Properties {
-    const [kept, isSecret] = [new Set(stored && this.namesIn(stored)), this.secretPredicate(given)];
+    const kept = new Set(stored && this.namesIn(stored));
+    const isSecret = this.secretPredicate(given);
     // In a setting that is not a secret, `[hidden]` may be meant literally, for example as MaskField's replacement.
     const mayBeSecret = (name: string): boolean =>
       kept.has(name) || isSecret(name, HIDDEN) || isAddressName(name) || isSecretSetting(name, ':');

@@ -26,7 +26,8 @@ export function topicCreation(config: Properties): (name: string) => NewTopic {
     const { include, exclude, partitions, 'replication.factor': replicas, ...configs } = withoutPrefix(config, prefix);
     const patterns = (name: string, text: string | undefined): JavaPattern[] =>
       PATTERNS.read(prefix + name, text).map((pattern) => new JavaPattern(pattern));
-    const [included, excluded] = [patterns('include', include), patterns('exclude', exclude)];
+    const included = patterns('include', include);
+    const excluded = patterns('exclude', exclude);
     return {
       matches: (name: string) => included.some((one) => one.test(name)) && !excluded.some((one) => one.test(name)),
       topic: {

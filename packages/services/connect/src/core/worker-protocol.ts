@@ -58,7 +58,9 @@ export function encodeMetadata({ version, url, offset, assignment }: WorkerMetad
  */
 export function decodeMetadata(bytes: Uint8Array): WorkerMetadata {
   const reader = new Reader(bytes);
-  const [version, url, offset] = [reader.int16(), reader.string(false), Number(reader.int64())];
+  const version = reader.int16();
+  const url = reader.string(false);
+  const offset = Number(reader.int64());
   const owned = reader.remaining > 0 ? reader.nullableBytes(false) : null;
   return { version, url, offset, assignment: owned === null ? undefined : decodeAssignment(owned) };
 }

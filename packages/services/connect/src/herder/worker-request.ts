@@ -63,7 +63,8 @@ export function checkSignature(
     throw new ConnectError(503, message, { retriable: true });
   }
 
-  const [given, expected] = [Buffer.from(signature.value, 'base64'), hmac(signature.algorithm, key, body)];
+  const given = Buffer.from(signature.value, 'base64');
+  const expected = hmac(signature.algorithm, key, body);
   // The error is retriable, because the session key may have just been rotated.
   if (given.length !== expected.length || !crypto().timingSafeEqual(given, expected))
     throw new ConnectError(403, 'Internal request contained invalid signature.', { retriable: true });

@@ -15,7 +15,8 @@ export class DeliveryWatch {
     let waitMs = 0;
 
     scope.stalls.poll('produce', () => {
-      const [nowMs, stuck] = [clock.monotonicMs(), [] as string[]];
+      const nowMs = clock.monotonicMs();
+      const stuck = [] as string[];
       waitMs = 0;
       for (const [topic, counts] of this.#topics) {
         if (counts.inFlight === 0) this.#topics.delete(topic);

@@ -25,7 +25,8 @@ export class SinkLag {
   }
 
   onTaken(batch: ConsumerBatch): void {
-    const [firstMs, lastMs] = [batch.records[0]!.timestamp, batch.records.at(-1)!.timestamp];
+    const firstMs = batch.records[0]!.timestamp;
+    const lastMs = batch.records.at(-1)!.timestamp;
     this.#batches.set(partitionName(batch), { firstMs, lastMs, isPending: true });
   }
 

@@ -345,7 +345,8 @@ export class SinkPump {
 
   async #rewind(): Promise<void> {
     const { scope } = this.#dependencies;
-    const [partitions, safe] = [this.#progress.assigned(), this.#progress.safeOffsets()];
+    const partitions = this.#progress.assigned();
+    const safe = this.#progress.safeOffsets();
     await this.#revoke(partitions, false);
     await sleep(scope.clock, backoffMs(BACKOFF, this.#rewinds++), scope.signal);
     if (scope.signal.aborted) return;

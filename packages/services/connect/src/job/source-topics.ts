@@ -25,7 +25,8 @@ export class SourceTopics {
     const scope = this.#scope;
     // Use the producer's address and credentials, because a user who may write to a topic may also describe it.
     this.#admin ??= scope.own(scope.kafkaFor('producer', scope.clientId('adminclient')).admin());
-    const [admin, limits] = [this.#admin, { signal: scope.signal, timeoutMs: 10_000 }];
+    const admin = this.#admin;
+    const limits = { signal: scope.signal, timeoutMs: 10_000 };
     const names = topics.map((topic) => this.#routes.get(topic) ?? topic);
     const [{ clusterId }, listed] = await Promise.all([admin.describeCluster(limits), admin.listTopics(limits)]);
     const existing = new Set(listed.map(({ name }) => name)).intersection(new Set(names));

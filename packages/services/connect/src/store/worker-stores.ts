@@ -69,7 +69,8 @@ export class WorkerStores {
    */
   async open(): Promise<void> {
     const { kafka, clock, logger, offsetFile } = this.#options;
-    const [statusTable, table] = [new StatusTable(), new OffsetTable()];
+    const statusTable = new StatusTable();
+    const table = new OffsetTable();
     const admin = kafka.admin();
     this.#closers.push(() => admin.close());
     const slow = clock.after(SLOW_START_MS, () =>
@@ -156,7 +157,9 @@ export class WorkerStores {
     const { clock, logger } = this.#options;
     const kafkaFor = (kind: 'admin' | 'consumer' | 'producer') =>
       createKafka(this.#options, clientProperties(kind, config, worker));
-    const [kafka, producer, admin] = [kafkaFor('consumer'), kafkaFor('producer').producer(), kafkaFor('admin').admin()];
+    const kafka = kafkaFor('consumer');
+    const producer = kafkaFor('producer').producer();
+    const admin = kafkaFor('admin').admin();
     const closeClients = () => Promise.allSettled([admin.close(), producer.close({ timeoutMs: 0 })]);
     const table = new OffsetTable();
     const apply: ApplyRecord = (key, value) => table.apply(key, value);

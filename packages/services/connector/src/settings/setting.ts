@@ -105,7 +105,8 @@ const numeric =
     documentation: string,
     options?: Options<number, Default> & Range,
   ) => {
-    const [min, max] = [options?.min?.toString() ?? null, options?.max?.toString() ?? null];
+    const min = options?.min?.toString() ?? null;
+    const max = options?.max?.toString() ?? null;
     return declare<number, Default>(type, documentation, options, { kind: 'range', min, max, text: '' }, Number);
   };
 

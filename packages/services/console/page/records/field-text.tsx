@@ -41,7 +41,8 @@ function excerptOf(tokens: readonly string[], marked: string | undefined): strin
 
 /** Shows a key or value in a table cell. */
 export function FieldPreview({ field }: { readonly field: Field }) {
-  const [isJson, marked] = [isJsonField(field), searchedText()];
+  const isJson = isJsonField(field);
+  const marked = searchedText();
   return (
     placeholderFor(field) ?? (
       <>

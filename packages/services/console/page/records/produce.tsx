@@ -48,7 +48,8 @@ function useFormat(subject: string) {
 }
 
 function Contents({ topic }: { readonly topic: string }) {
-  const [key, value] = [useFormat(`${topic}-key`), useFormat(`${topic}-value`)];
+  const key = useFormat(`${topic}-key`);
+  const value = useFormat(`${topic}-value`);
   const formats: Record<string, string> = { text: 'Text or JSON', base64: 'Bytes in Base64' };
   if (useCluster().hasRegistry) formats['schema'] = 'JSON, by the latest schema';
   const optionsFor = (format: string) => (format === UNDECIDED ? { [UNDECIDED]: 'Not known', ...formats } : formats);

@@ -14,10 +14,8 @@ import { isJson, Register, textOf } from './register.tsx';
 function Versions({ details: { subject, versions, compatibility } }: { readonly details: SubjectDetails }) {
   const { version = String(versions.at(-1)), compare = '' } = currentRoute().query;
   const urlFor = (number: string) => (number ? urlOf(['subjects', subject, 'versions', number]) : undefined);
-  const [shown, other] = [
-    useLoaded<SchemaVersion>(urlFor(version), ONCE),
-    useLoaded<SchemaVersion>(urlFor(compare), ONCE),
-  ];
+  const shown = useLoaded<SchemaVersion>(urlFor(version), ONCE);
+  const other = useLoaded<SchemaVersion>(urlFor(compare), ONCE);
   const links = useLinkFacts('subject', subject);
   const options = Object.fromEntries(versions.map((number) => [number, `Version ${number}`]));
 

@@ -7,7 +7,7 @@ import type { ComponentChildren } from 'preact';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { events, isInDoubt, type RequestError, toRequestError } from './api.ts';
 import { ClusterName } from './cluster-name.tsx';
-import { Difference, type Comparison } from './difference.tsx';
+import { type Comparison, Difference } from './difference.tsx';
 import { type Values, valuesOf } from './fields.tsx';
 import { useIsWritable } from './session.ts';
 import { Alert } from './states.tsx';
@@ -58,7 +58,8 @@ export function ActionButton(props: ActionButtonProps) {
 
 function Dialog({ onClose, ...props }: ActionButtonProps & { onClose(): void }) {
   const { title, effect, blockedReason, look, children } = props;
-  const [id, dialog] = [useId(), useRef<HTMLDialogElement>(null)];
+  const id = useId();
+  const dialog = useRef<HTMLDialogElement>(null);
   const [closed] = useState(() => new AbortController());
   const [state, setState] = useState<{ isBusy?: boolean; failure?: RequestError }>({});
   useLayoutEffect(() => {

@@ -49,7 +49,8 @@ function optionsOf(width: number, onPoint: (plot: uPlot) => void): uPlot.Options
 }
 
 export function Chart({ title, unit, series, now }: ChartProps) {
-  const [box, pointed] = [useRef<HTMLDivElement>(null), useRef<HTMLSpanElement>(null)];
+  const box = useRef<HTMLDivElement>(null);
+  const pointed = useRef<HTMLSpanElement>(null);
   const plot = useRef<uPlot>(undefined);
 
   useEffect(() => {

@@ -26,7 +26,8 @@ export function Tokens({ tokens, isJson, marked = '' }: TokensProps) {
   const text = tokens.join('');
   const bounds = boundsOf(text, marked);
   const isColoured = isJson && tokens.length <= MAX_ELEMENTS;
-  let [position, passed] = [0, 0];
+  let position = 0;
+  let passed = 0;
 
   const partsOf = (token: string) => {
     const parts = [];

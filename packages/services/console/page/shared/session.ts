@@ -12,7 +12,8 @@ export const useCluster = (): ClusterSummary =>
   useContext(SessionContext).clusters.find(({ name }) => name === currentRoute().cluster)!;
 
 export function useIsWritable(): boolean {
-  const [session, cluster] = [useContext(SessionContext), useCluster()];
+  const session = useContext(SessionContext);
+  const cluster = useCluster();
   return !session.isReadOnly && !cluster.isReadOnly;
 }
 

@@ -1,6 +1,7 @@
 import type { Series } from '../../src/api/common.ts';
 
-const [WIDTH, HEIGHT] = [72, 20];
+const WIDTH = 72;
+const HEIGHT = 20;
 
 /** A small chart from zero to the largest value. It is decorative, so the latest value must also be shown as text. */
 export function Sparkline({ series }: { readonly series: Series }) {

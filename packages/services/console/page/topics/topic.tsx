@@ -22,7 +22,8 @@ import { TopicHealth } from './topic-list.tsx';
 function retentionOf({ configs, cleanupPolicy }: TopicDetails): string | undefined {
   if (configs === undefined || !cleanupPolicy?.includes('delete')) return undefined;
   const limitOf = (wanted: string): number => Number(configs.find(({ name }) => name === wanted)?.value ?? -1);
-  const [ms, bytes] = [limitOf('retention.ms'), limitOf('retention.bytes')];
+  const ms = limitOf('retention.ms');
+  const bytes = limitOf('retention.bytes');
   const limits = [ms >= 0 && duration(ms), bytes >= 0 && `${size(bytes)} per partition`];
   return limits.filter(Boolean).join(' or ') || 'Forever';
 }

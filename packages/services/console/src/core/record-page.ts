@@ -19,7 +19,8 @@ export function mergeByTimestamp<Item extends Placed>(
 ): Item[] {
   const result: Item[] = [];
   for (let [i, j] = [0, 0]; result.length < limit && i + j < a.length + b.length; ) {
-    const [left, right] = [a[i], b[j]];
+    const left = a[i];
+    const right = b[j];
     const order = left && right ? left.timestamp - right.timestamp || left.partition - right.partition : 0;
     const takesLeft = right === undefined || (left !== undefined && (isBackwards ? order >= 0 : order <= 0));
     result.push(takesLeft ? a[i++]! : b[j++]!);

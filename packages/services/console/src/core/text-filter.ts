@@ -54,7 +54,8 @@ export class TextFilter {
   }
 
   #isIn(field: Field): boolean {
-    const [{ format, text }, wanted] = [field, this.#text];
+    const { format, text } = field;
+    const wanted = this.#text;
     if (format === 'bytes') return text.includes(this.#digits ?? wanted) || Buffer.from(text, 'hex').includes(wanted);
     if (text.includes(wanted)) return true;
     if (!isStructured(field)) return false;

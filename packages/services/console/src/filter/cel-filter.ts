@@ -46,7 +46,8 @@ export class CelFilter {
     const results: FilterResult[] = [];
     while (results.length < records.length) {
       const first = results.length;
-      let [end, size] = [first + 1, sizes[first]!];
+      let end = first + 1;
+      let size = sizes[first]!;
       while (end < records.length && size + sizes[end]! <= MAX_BATCH_SIZE) size += sizes[end++]!;
       if (size > MAX_BATCH_SIZE) results.push('the record is too large for a CEL filter');
       else results.push(...(await this.#evaluate(records.slice(first, end), signal)).results);

@@ -82,7 +82,8 @@ export function unpackBatch(
   variables: readonly Variable[],
   buffer: Buffer,
 ): FilterRecord[] {
-  let [index, position] = [0, 0];
+  let index = 0;
+  let position = 0;
   const take = (size: number): Buffer => {
     position += size;
     return buffer.subarray(position - size, position);

@@ -36,11 +36,13 @@ export async function checkTransactions(view: ClusterView): Promise<CheckResult>
   });
   const stable = await readEnds(view, described, 'read_committed');
 
-  const [unknown, blocked] = [new Map(all.undescribed), [] as Blocked[]];
+  const unknown = new Map(all.undescribed);
+  const blocked = [] as Blocked[];
   for (const { name: topic, partitions } of described)
     for (const { partition } of partitions) {
       const name = partitionName({ topic, partition });
-      const [end, startOffset] = [logs.ends(name), stable(name)];
+      const end = logs.ends(name);
+      const startOffset = stable(name);
       if (end instanceof Unknown) unknown.set(topic, end);
       else if (startOffset instanceof Unknown) unknown.set(topic, startOffset);
       else if (startOffset < end) blocked.push({ topic, partition, startOffset });
@@ -75,7 +77,8 @@ async function describeOld(view: ClusterView, blocked: readonly Blocked[]): Prom
   // Read the producers again, because a transaction that no coordinator knows may just have ended.
   const producerIn = await readProducers(view, old);
   return old.flatMap((one): OldTransaction[] => {
-    const [producer, coordinated] = [producerIn(one), coordinatedIn(one)];
+    const producer = producerIn(one);
+    const coordinated = coordinatedIn(one);
     if (producer === null) return [];
     if (producer instanceof Unknown) return [{ ...one, details: producer }];
     if (coordinated instanceof Unknown) return [{ ...one, details: coordinated }];

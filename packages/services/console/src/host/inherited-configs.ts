@@ -32,7 +32,8 @@ function readBrokerConfigs(view: ClusterView): Promise<readonly ConfigEntry[] | 
 export async function readInherited(view: ClusterView, entries: readonly ConfigEntry[]): Promise<Map<string, string>> {
   const values = new Map<string, string>();
   for (const { name, synonyms } of entries.filter(({ source }) => source === OWN)) {
-    const [reported, prefix] = [synonyms?.find(({ source }) => source !== OWN)?.value, BROKER_PREFIXES[name]];
+    const reported = synonyms?.find(({ source }) => source !== OWN)?.value;
+    const prefix = BROKER_PREFIXES[name];
     if (reported != null) values.set(name, reported);
     else if (prefix !== undefined) {
       const broker = await readBrokerConfigs(view);

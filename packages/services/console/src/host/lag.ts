@@ -111,7 +111,8 @@ function positionAt(place: Place, { topics, ends, timeMs }: Logs, starts: Readin
   if (committed === undefined && partition >= description.partitions.length) return null;
 
   const name = partitionName(place);
-  const [endOffset, start] = [ends(name), starts(name)];
+  const endOffset = ends(name);
+  const start = starts(name);
   const offset = committed === undefined ? start : Math.max(committed, ifKnown(start) ?? 0);
   if (endOffset instanceof Unknown) return endOffset;
   if (offset instanceof Unknown) return offset;

@@ -15,7 +15,8 @@ export function splitCredentials(text: string): {
   auth: { username: string; password: string } | undefined;
 } {
   const url = new URL(text);
-  const [username, password] = [decodeURIComponent(url.username), decodeURIComponent(url.password)];
+  const username = decodeURIComponent(url.username);
+  const password = decodeURIComponent(url.password);
   return {
     url: `${url.origin}${url.pathname}`.replace(/\/+$/, ''),
     auth: username ? { username, password } : undefined,

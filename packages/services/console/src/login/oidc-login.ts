@@ -53,7 +53,8 @@ export class OidcLogin {
    */
   async begin(view: string): Promise<{ location: string; attempt: string }> {
     const oidc = await library();
-    const [verifier, state] = [oidc.randomPKCECodeVerifier(), oidc.randomState()];
+    const verifier = oidc.randomPKCECodeVerifier();
+    const state = oidc.randomState();
     const { href } = oidc.buildAuthorizationUrl(await this.#discovered(), {
       redirect_uri: `${this.#home}login/callback`,
       scope: this.#settings.oidcScope,

@@ -72,9 +72,11 @@ export async function listRanges(
 
   // Old brokers have no topic IDs.
   const topicId = id === ZERO_UUID ? undefined : id;
-  const [ranges, unread] = [[] as Range[], [] as UnreadPartition[]];
+  const ranges = [] as Range[];
+  const unread = [] as UnreadPartition[];
   for (const { partition, leader } of partitions) {
-    const [from, to] = [starts.get(partition), ends.get(partition)];
+    const from = starts.get(partition);
+    const to = ends.get(partition);
     if (from !== undefined && to !== undefined) ranges.push({ topicId, partition, from: from < 0 ? to : from, to });
     else unread.push({ partition, reason: leader === null ? 'it has no leader' : 'its leader reports no offsets' });
   }

@@ -59,7 +59,8 @@ export class RecordExport {
   }
 
   async *#linesOf(scanner: LogScanner, marks: TransactionMarks | undefined, range: Range): AsyncGenerator<string> {
-    const [{ topic, limit }, written] = [this.#plan, this.written];
+    const { topic, limit } = this.#plan;
+    const written = this.written;
     for await (const step of scanner.read(topic, range, this.#matcher.stepLength)) {
       let lines = '';
       const matches = await this.#matcher.matchesIn(step, scanner.signal);

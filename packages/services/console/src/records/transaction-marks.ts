@@ -34,7 +34,8 @@ export class TransactionMarks implements AsyncDisposable {
   async of(records: readonly ConsumerRecord[]): Promise<Marks> {
     const marks = new Map<ConsumerRecord, ShownRecord['transaction']>();
     for (const [partition, own] of Map.groupBy(records, (record) => record.partition)) {
-      const [{ topic }, offsets] = [own[0]!, own.map(({ offset }) => offset)];
+      const { topic } = own[0]!;
+      const offsets = own.map(({ offset }) => offset);
       const end = Math.max(...offsets) + 1;
       const to = Math.min(end, await this.#stableOffset(topic, partition, end));
       const missing = new Set(offsets);

@@ -68,7 +68,8 @@ export class Ledger {
    * @throws ConsoleError 409 if the topic would forget its entries.
    */
   async ensure(): Promise<void> {
-    const [{ admin }, name] = [this.#view, this.name];
+    const { admin } = this.#view;
+    const name = this.name;
     if (!(await this.exists())) await admin.ensureTopic({ name, partitions: 1, configs: { [POLICY]: 'compact' } });
     const described = await unlessKafkaError(admin.describeConfigs({ type: 'TOPIC', name, configs: [POLICY] }));
     if (described?.configs[0]?.value?.includes('delete'))

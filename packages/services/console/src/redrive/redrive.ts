@@ -109,7 +109,8 @@ export class Redrive {
   }
 
   async #prepare(): Promise<Ledger> {
-    const [{ view, topic }, { to }] = [this.#source, this.#request];
+    const { view, topic } = this.#source;
+    const { to } = this.#request;
     const queue = await describeAuthorized('READ', view, topic);
     if (to !== undefined) this.#targets.set(to, await this.#describe(to));
     this.#found = await listRanges(view, queue, 'earliest', true);

@@ -244,13 +244,15 @@ export function connectorRoutes({ route }: Api): Route[] {
 export function connectorChangeRoutes({ route }: Api): Route[] {
   return [
     route('POST /connectors/:connector', 'Creates a connector', { body: CONFIG }, async (context, { body }) => {
-      const [name, { config }] = [context.param('connector'), await body()];
+      const name = context.param('connector');
+      const { config } = await body();
       await context.change({ settings: Object.keys(config) }, () =>
         call(context, 'POST', '/connectors', { name, config }),
       );
     }),
     route('PUT /connectors/:connector', 'Configures a connector', { body: CHANGE }, async (context, { body }) => {
-      const [name, { config, former }] = [context.param('connector'), await body()];
+      const name = context.param('connector');
+      const { config, former } = await body();
       const changed = former && Object.keys({ ...former, ...config }).filter((key) => former[key] !== config[key]);
       await context.change({ settings: Object.keys(config), changed }, async () => {
         if (

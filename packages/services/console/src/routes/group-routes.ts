@@ -70,7 +70,8 @@ function rowOf(view: ClusterView, facts: GroupFacts, track: GroupTrack): GroupRo
 /** Returns rows for sorting. They come from the survey, whose requests hardly grow with the number of groups. */
 async function surveyedRows(view: ClusterView, names: readonly string[], column: string): Promise<GroupRow[]> {
   const [all, { groups }] = await Promise.all([allGroups(view), survey(view)]);
-  const [wanted, tracks] = [new Set(names), new Map(groups.map(({ group }) => [group.groupId, group]))];
+  const wanted = new Set(names);
+  const tracks = new Map(groups.map(({ group }) => [group.groupId, group]));
   const chosen = all.filter(({ listing }) => wanted.has(listing.groupId) && tracks.has(listing.groupId));
   // The survey describes only the groups that consume.
   const isMissing = (facts: GroupFacts) =>
@@ -98,7 +99,8 @@ function offsetsOf(facts: GroupFacts, track: GroupTrack, history: OffsetHistory)
   for (const { memberId, partitions } of ifKnown(facts.description)?.members ?? [])
     for (const place of partitions) add(place, { memberId });
   for (const position of track.positions) {
-    const [{ endOffset, lag }, age] = [position, ageOf(position)];
+    const { endOffset, lag } = position;
+    const age = ageOf(position);
     add(position, { endOffset, lag, ...timeLagOf(age, warningMs), isLate: age.minMs > warningMs });
   }
   for (const one of track.untracked ?? []) add(one, { endOffset: one.endOffset, lag: one.length });
@@ -212,7 +214,8 @@ async function preview(
 
 /** The audit log gets the former offsets, from which a reset can restore them. */
 async function deleteOffsets(context: RequestContext, seen: string | undefined): Promise<void> {
-  const [{ view, param }, group] = [context, await findGroup(context)];
+  const { view, param } = context;
+  const group = await findGroup(context);
   const former = (await commitsOf(view, group))
     .filter(({ topic }) => topic === param('topic'))
     .map(({ partition, offset }) => ({ partition, offset }));
@@ -288,7 +291,8 @@ export function groupRoutes({ route }: Api): Route[] {
       (context, { query }) => preview(context, query),
     ),
     route('PUT /groups/:group/offsets', 'Resets the offsets of a group', { body: ROWS }, async (context, { body }) => {
-      const [group, { rows }] = [await findGroup(context), await body()];
+      const group = await findGroup(context);
+      const { rows } = await body();
       const offsets = rows.map(({ topic, partition, to }) => ({ topic, partition, offset: to }));
       const call = kindOf(group) === 'share' ? 'alterShareGroupOffsets' : 'alterGroupOffsets';
       await context.change(rows, async () => {

@@ -78,10 +78,8 @@ export function produceRoutes({ route }: Api): Route[] {
         const { partition, ...given } = await body();
         return changeAndNote(context, { partition }, async () => {
           await describeAuthorized('WRITE', context.view, context.param('topic'), partition);
-          const [key, value] = [
-            await encodeField(context, 'key', given.key),
-            await encodeField(context, 'value', given.value),
-          ];
+          const key = await encodeField(context, 'key', given.key);
+          const value = await encodeField(context, 'value', given.value);
           const headers = given.headers.map(({ name, value }) => [name, value] as const);
           return placeOf(
             await context.view.producer.send({ topic: context.param('topic'), partition, key, value, headers }),

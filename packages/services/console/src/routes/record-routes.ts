@@ -132,7 +132,8 @@ async function buildSearchPlan(
  */
 export async function fetchRecord(context: RequestContext): Promise<ConsumerRecord> {
   const { view, param, request } = context;
-  const [partition, offset] = [Number(param('partition')), Number(param('offset'))];
+  const partition = Number(param('partition'));
+  const offset = Number(param('offset'));
   const topic = await describeAuthorized('READ', view, param('topic'), partition);
   const [range] = (await listRanges(view, topic, 'earliest', false)).ranges;
   await using scanner = new LogScanner(

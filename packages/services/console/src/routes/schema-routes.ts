@@ -177,7 +177,8 @@ export function registrationRoutes({ route }: Api): Route[] {
         });
         return context.change(details, async () => {
           await context.view.requirePermission('ALTER');
-          const [{ client }, path] = [requireRegistry(context), `/subjects/${segment(context.param('subject'))}`];
+          const { client } = requireRegistry(context);
+          const path = `/subjects/${segment(context.param('subject'))}`;
           const latest = await latestVersionOf(context);
           if (after !== undefined && after !== latest)
             throw new ConsoleError(

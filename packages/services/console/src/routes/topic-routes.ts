@@ -157,7 +157,8 @@ export function topicRoutes({ route }: Api): Route[] {
       await change(topic, () => view.admin.createTopics(topic));
     }),
     route('PATCH /topics/:topic', 'Changes a topic', { body: CHANGE }, async ({ view, param, change }, { body }) => {
-      const [name, { configs = {}, former: seen = {}, partitions }] = [param('topic'), await body()];
+      const name = param('topic');
+      const { configs = {}, former: seen = {}, partitions } = await body();
       const set = Object.fromEntries(
         Object.entries(configs).flatMap(([key, value]) => (value === null ? [] : [[key, value]])),
       );

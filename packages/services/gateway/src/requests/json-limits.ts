@@ -8,7 +8,12 @@ import { HttpError } from '@skarab/http';
 const MAX_DEPTH = 1000;
 const MAX_VALUES = 250_000;
 const COMMA = 0x2c;
-const [OPEN_OBJECT, OPEN_LIST, CLOSE_OBJECT, CLOSE_LIST, QUOTE, BACKSLASH] = [0x7b, 0x5b, 0x7d, 0x5d, 0x22, 0x5c];
+const OPEN_OBJECT = 0x7b;
+const OPEN_LIST = 0x5b;
+const CLOSE_OBJECT = 0x7d;
+const CLOSE_LIST = 0x5d;
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
 
 /**
  * Checks a JSON string against the limits, and returns it unchanged.

@@ -83,7 +83,8 @@ async function planCluster(
     const items = (await api.serves(kind)) ? (await api.list(kind, { namespace, label: CLUSTER_LABEL })).items : [];
     return items.filter((object) => labelOf(object, CLUSTER_LABEL) === cluster);
   };
-  const [running, runningPools] = [await api.get(KAFKA, namespace, cluster), await list(POOL)];
+  const running = await api.get(KAFKA, namespace, cluster);
+  const runningPools = await list(POOL);
 
   for (const { metadata } of given.filter(({ kind }) => kind === POOL.kind)) {
     const pool = (await api.serves(POOL)) ? await api.get(POOL, namespace, metadata.name) : undefined;

@@ -25,7 +25,8 @@ function planTopic(live: TopicResource, wanted: TopicResource): string[] {
   const name = live.status?.topicName;
   if (name !== undefined && name !== topicNameOf(wanted))
     return [`Rejected: Kafka cannot rename a topic. Set spec.topicName to ${name} again.`];
-  const [was, now] = [live.spec ?? {}, wanted.spec ?? {}];
+  const was = live.spec ?? {};
+  const now = wanted.spec ?? {};
   // If the live spec is itself rejected, it does not show what the topic has.
   const isApplied = live.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
   if (isApplied && now.partitions! < was.partitions!)

@@ -45,7 +45,8 @@ export function grantListOf(kafka: KubeObject, objects: CachedClient): DataObjec
 
 /** Records a principal. Call it before the principal gets anything in Kafka. */
 export async function recordGrant(kafka: KafkaResource, grant: Grant, { objects, namespace }: Context): Promise<void> {
-  const [name, key] = [listNameOf(kafka.metadata.name), digestOf(grant.username)];
+  const name = listNameOf(kafka.metadata.name);
+  const key = digestOf(grant.username);
   const existing = await objects.fetch(CONFIG_MAP, namespace, name);
   if (existing !== undefined) checkOwner(existing, kafka);
   const known = parseGrant(existing?.data?.[key]);
@@ -97,7 +98,8 @@ export async function revokeUnclaimed(name: string, context: Context): Promise<v
 
   for (const kafka of objects.list(KAFKA, namespace).filter(({ metadata }) => !metadata.deletionTimestamp)) {
     for (const username of [name, `CN=${name}`]) {
-      const [list, key] = [grantListOf(kafka, objects), digestOf(username)];
+      const list = grantListOf(kafka, objects);
+      const key = digestOf(username);
       const grant = parseGrant(list?.data?.[key]);
       const isClaimed =
         isLiving && labelOf(user, CLUSTER_LABEL) === kafka.metadata.name && usernameOf(user) === username;

@@ -77,7 +77,8 @@ async function reconcile(resource: UserResource, context: ReconcileContext): Pro
   const { kafka, connection } = await requireCluster(resource, context);
   const { admin } = connection;
   const { authentication, authorization, quotas } = resource.spec ?? {};
-  const [{ name, uid }, username] = [resource.metadata, usernameOf(resource)];
+  const { name, uid } = resource.metadata;
+  const username = usernameOf(resource);
   const acls = buildAclBindings(username, authorization?.acls);
   if (acls.length > 0 && !hasAcls(kafka))
     throw new InvalidResourceError(

@@ -119,7 +119,8 @@ export async function runWorkload(workload: Workload, context: ReconcileContext)
  * content does.
  */
 async function writeFiles(workload: Workload, { objects, namespace, random }: ReconcileContext): Promise<string> {
-  const [name, data] = [`${nameOf(workload.resource, workload)}-config`, renderFiles(workload)];
+  const name = `${nameOf(workload.resource, workload)}-config`;
+  const data = renderFiles(workload);
   const existing = objects.get(SECRET, namespace, name);
   const kept = isSame(existing?.data, data) ? annotationOf(existing, FILES_REVISION) : undefined;
   const revision = kept ?? Buffer.from(random.bytes(8)).toString('hex');

@@ -71,7 +71,8 @@ export class FieldValidator {
   validate(resource: Resource): { warnings: Notice[]; errors: string[] } {
     const whole = this.#byPath.get('');
     if (whole?.kind === 'rejected') return { warnings: [], errors: [whole.text] };
-    const [warnings, errors] = [new Set<string>(), new Set<string>()];
+    const warnings = new Set<string>();
+    const errors = new Set<string>();
     const visit = (value: unknown, path: string, inherited: FieldSupport | undefined): void => {
       const support = this.#byPath.get(path) ?? inherited;
       if (this.#branches.has(path)) {

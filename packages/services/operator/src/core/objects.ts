@@ -101,7 +101,8 @@ export const isSame = (a: unknown, b: unknown): boolean => canonicalJson(a) === 
  */
 export function digestOf(value: unknown): string {
   const text = canonicalJson(value);
-  let [low, high] = [0x811c9dc5, 0x9e3779b9];
+  let low = 0x811c9dc5;
+  let high = 0x9e3779b9;
   for (let i = 0; i < text.length; i++) {
     low = Math.imul(low ^ text.charCodeAt(i), 0x01000193);
     high = Math.imul(high ^ (high >>> 15) ^ text.charCodeAt(i), 0x85ebca6b);

@@ -124,7 +124,9 @@ export class Executor {
 
   async #step(signal: AbortSignal): Promise<void> {
     const { cluster, clock } = this.#context;
-    const [execution, lease, throttles] = [this.#execution, this.#lease, this.#throttles];
+    const execution = this.#execution;
+    const lease = this.#lease;
+    const throttles = this.#throttles;
     const confirm = async () => (execution.isStopping ? lease.confirmWithoutRenewal() : lease.confirm());
     if (isStopRequested(lease.store, this.status.id)) this.stop();
     await confirm();

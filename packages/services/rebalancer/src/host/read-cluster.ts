@@ -30,8 +30,9 @@ interface Led {
 const BROKERS_AT_ONCE = 8;
 /** A short timeout for requests to a single broker, because a dead broker stays registered for several seconds. */
 const BROKER_TIMEOUT_MS = 5000;
-/** The special timestamps of ListOffsets. Source: org.apache.kafka.common.requests.ListOffsetsRequest. */
-const [LATEST, EARLIEST] = [-1n, -2n];
+// The special timestamps of ListOffsets. Source: org.apache.kafka.common.requests.ListOffsetsRequest.
+const LATEST = -1n;
+const EARLIEST = -2n;
 
 /**
  * Reads a snapshot. A broker that does not respond is included without disks.
@@ -167,7 +168,8 @@ async function readOffsets({ call }: HostContext, broker: number, led: readonly 
   };
   if (led.length === 0) return;
 
-  const [ends, starts] = [await offsetsAt(LATEST), await offsetsAt(EARLIEST)];
+  const ends = await offsetsAt(LATEST);
+  const starts = await offsetsAt(EARLIEST);
   for (const { name, state } of led) {
     const [start, end] = [starts, ends].map((offsets) => offsets.get(`${name}-${state.partition}`));
     if (start !== undefined && end !== undefined) state.offsets = { start, end };

@@ -210,7 +210,8 @@ export class Throttles {
 
     const names = new Set(this.#lists.values().map(({ topic }) => topic));
     const described = await this.#describe('TOPIC', [...names], LISTS);
-    const [additions, removals]: [TopicChange[], TopicChange[]] = [[], []];
+    const additions: TopicChange[] = [];
+    const removals: TopicChange[] = [];
     const remaining = new Map<List, readonly string[]>();
 
     for (const list of this.#lists.values()) {

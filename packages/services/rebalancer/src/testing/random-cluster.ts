@@ -53,7 +53,9 @@ export function randomCluster(random: Random, shape: Shape): ClusterSnapshot {
 
   for (let count = 0; count < total; count += topics.at(-1)!.partitions.length) {
     const factor = factors[random.int(factors.length)]!;
-    const [topicBytes, retention, readers] = [GIB * spread(1.2), 40_000 * spread(0.7), 1.5 * spread(0.6)];
+    const topicBytes = GIB * spread(1.2);
+    const retention = 40_000 * spread(0.7);
+    const readers = 1.5 * spread(0.6);
     const length = Math.min(total - count, 1 + random.int(topicSize));
 
     const partitions = Array.from({ length }, (_, partition): PartitionState => {

@@ -124,7 +124,8 @@ export class Comparison {
     else if (this.#mayBeOlder) this.#olderCount++;
     else {
       this.#target.add(target);
-      const [byte, bit] = [(target.hash >>> 3) % this.#seen.length, 1 << (target.hash & 7)];
+      const byte = (target.hash >>> 3) % this.#seen.length;
+      const bit = 1 << (target.hash & 7);
       if (isMatch) this.#seen[byte]! |= bit;
       else if ((this.#seen[byte]! & bit) === 0) this.#firstForeignOffset ??= target.offset;
       this.#unmatchedCount = isMatch ? 0 : this.#unmatchedCount + 1;
@@ -137,7 +138,8 @@ export class Comparison {
   }
 
   report(): PartitionReport {
-    const [source, target] = [this.#source.report(), this.#target.report()];
+    const source = this.#source.report();
+    const target = this.#target.report();
     const whole = target.count === source.count ? 'equal' : 'extra';
     const complete = this.#firstForeignOffset === null ? whole : 'different';
     const endsEarly = this.#mayBeOlder ? !this.#endsLater : this.#unmatchedCount === 0;

@@ -71,10 +71,13 @@ function planFromSource(
   backward: Lookup,
 ): GroupPlan {
   const present = offsetsOf(inTarget);
-  let [isAhead, isUntranslated, isSkipping] = [false, false, false];
+  let isAhead = false;
+  let isUntranslated = false;
+  let isSkipping = false;
 
   const offsets = committed.flatMap((one): PlannedOffset[] => {
-    const [copied, returned] = [forward.get(partitionName(one)), backward.get(partitionName(one))];
+    const copied = forward.get(partitionName(one));
+    const returned = backward.get(partitionName(one));
     const place = copied?.remote ?? returned;
     const log = copied === undefined ? returned?.source : copied.target;
     if (place === undefined) return [];

@@ -104,7 +104,8 @@ async function stopWhenQuiet(options: OperationOptions, { reader, opposite, onRo
   const setPhase = (state: FlowState, phase: FlowState['phase']) =>
     writeFlowState(clients.context, clients.target, { ...state, phase, timestamp: clock.nowMs() });
   const startMs = clock.monotonicMs();
-  let [quietSinceMs, ends] = [startMs, new Map<string, number | undefined>()];
+  let quietSinceMs = startMs;
+  let ends = new Map<string, number | undefined>();
 
   for (; ; await sleep(clock, STATE_INTERVAL_MS, signal)) {
     signal.throwIfAborted();

@@ -42,7 +42,8 @@ export function topicStatuses(partitions: readonly PartitionSnapshot[]): TopicSt
   return [...Map.groupBy(partitions, ({ topic }) => topic)].map(([topic, own]) => {
     const combine = (field: 'lag' | 'lagMs', add: (a: number, b: number) => number): number | null =>
       own.some((one) => one[field] === undefined) ? null : own.reduce((sum, one) => add(sum, one[field]!), 0);
-    const [lag, lagMs] = [combine('lag', (a, b) => a + b), combine('lagMs', Math.max)];
+    const lag = combine('lag', (a, b) => a + b);
+    const lagMs = combine('lagMs', Math.max);
     return { topic, remoteTopic: own[0]!.remote.topic, partitions: own.length, lag, lagMs };
   });
 }

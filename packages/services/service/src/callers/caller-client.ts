@@ -45,7 +45,8 @@ export class CallerClient {
 
   /** Flushes buffered records, and closes the connections. The next use opens them again. */
   async close(): Promise<void> {
-    const [producer, admin] = [this.#producer, this.#admin];
+    const producer = this.#producer;
+    const admin = this.#admin;
     this.#producer = undefined;
     this.#admin = undefined;
     // Ignore the producer's errors, because each request has already received the errors of its records.

@@ -133,7 +133,8 @@ export class CallerClients {
    */
   async prepare(caller: Caller): Promise<void> {
     if (this.#tokens === undefined) return;
-    const [{ clock }, owner] = [this.#options, formatPrincipal(caller.principal)];
+    const { clock } = this.#options;
+    const owner = formatPrincipal(caller.principal);
     for (const [name, { untilMs }] of this.#refusals) if (untilMs <= clock.monotonicMs()) this.#refusals.delete(name);
     const refusal = this.#refusals.get(owner);
     if (refusal !== undefined) throw refusal.error;

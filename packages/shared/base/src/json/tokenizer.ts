@@ -13,7 +13,10 @@ export interface JsonSyntax {
   readonly error: (expected: string, position: number, text: string) => Error;
 }
 
-const [SPACE, QUOTE, SLASH, BACKSLASH] = [0x20, 0x22, 0x2f, 0x5c];
+const SPACE = 0x20;
+const QUOTE = 0x22;
+const SLASH = 0x2f;
+const BACKSLASH = 0x5c;
 const COMMENT = /\/\/[^\n]*|\/\*[\s\S]*?\*\//y;
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?(?![\w.+-])/y;
 const PADDED_NUMBER = /-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?(?![\w.+-])/y;

@@ -81,7 +81,8 @@ function localRetentionFault(to: BrokerConfig): string | undefined {
 
 /** Checks the default copy lag (KIP-1241) against the local retention. `all` is the total retention limit. */
 function copyLagFault(unit: 'ms' | 'bytes', to: BrokerConfig, all: number): string | undefined {
-  const [lag, configured] = [to.get(`log.remote.copy.lag.${unit}`), to.get(`log.local.retention.${unit}`)];
+  const lag = to.get(`log.remote.copy.lag.${unit}`);
+  const configured = to.get(`log.local.retention.${unit}`);
   const local = configured === -2 ? all : configured;
   if (local < 0 || lag <= local) return undefined;
   const reason = `Value must not exceed log.local.retention.${unit} (effective value: ${local})`;

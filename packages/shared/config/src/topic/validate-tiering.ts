@@ -80,7 +80,8 @@ export function checkTieredDefaults(broker: BrokerConfig): void {
 function checkLocalRetention(values: ConfigValues<TopicConfigValues>): void {
   for (const unit of UNITS) {
     const name = `local.retention.${unit}` as const;
-    const [local, whole] = [values.raw(name) as bigint, values.raw(`retention.${unit}`) as bigint];
+    const local = values.raw(name) as bigint;
+    const whole = values.raw(`retention.${unit}`) as bigint;
     if (whole < 0n || Number(local) === SAME_AS_WHOLE_LOG) continue;
     if (local === -1n)
       throw new ConfigError(name, '-1', `Value must not be -1 as retention.${unit} value is set as ${whole}.`);

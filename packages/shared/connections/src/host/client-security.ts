@@ -71,7 +71,8 @@ function saslClient(properties: ReadonlyMap<string, string>): SaslClient {
     );
 
   const { options } = module;
-  const [user, password] = [options.get('username'), options.get('password')];
+  const user = options.get('username');
+  const password = options.get('password');
   if (user === undefined || password === undefined)
     throw new ConfigError('sasl.jaas.config', null, 'must set username="…" and password="…"');
   if (mechanism === undefined) return plainClient(user, password);

@@ -429,7 +429,8 @@ export class ClusterClient {
    * block a channel for seconds.
    */
   #leastBusy(nodeId: number): NodeChannel {
-    const [usual, urgent] = [this.#brokers.to(nodeId), this.#urgent.to(nodeId)];
+    const usual = this.#brokers.to(nodeId);
+    const urgent = this.#urgent.to(nodeId);
     const { maxInFlight } = this.settings;
     return (urgent.inFlight ?? maxInFlight) < (usual.inFlight ?? maxInFlight) ? urgent : usual;
   }

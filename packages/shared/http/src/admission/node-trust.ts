@@ -53,7 +53,8 @@ export class NodeTrust {
     }
 
     const [expiryMs = '', signature = '', name = ''] = header.split('.');
-    const [given, expected] = [Buffer.from(signature, 'base64url'), this.#sign(expiryMs, name, method, url)];
+    const given = Buffer.from(signature, 'base64url');
+    const expected = this.#sign(expiryMs, name, method, url);
     if (given.length !== expected.length || !crypto().timingSafeEqual(given, expected)) return undefined;
     if (this.#clock.nowMs() > Number(expiryMs)) return undefined;
     const principal = parsePrincipal(Buffer.from(name, 'base64url').toString());

@@ -72,7 +72,8 @@ export class DistantStore implements Disposable {
 
   async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { pathname: path, searchParams: query } = new URL(request.url!, 'http://store');
-    const [method, uploadId] = [request.method!, query.get('uploadId')];
+    const method = request.method!;
+    const uploadId = query.get('uploadId');
     const respond = (status: number, body = '') => void response.writeHead(status, { ETag: '"0"' }).end(body);
     this.counts[method] = (this.counts[method] ?? 0) + 1;
 
@@ -110,8 +111,10 @@ export class DistantStore implements Disposable {
   }
 
   async #receive(request: IncomingMessage): Promise<Buffer> {
-    const [body, startMs] = [this.#allocate(Number(request.headers['content-length'] ?? 0)), performance.now()];
-    let [position, paced] = [0, 0];
+    const body = this.#allocate(Number(request.headers['content-length'] ?? 0));
+    const startMs = performance.now();
+    let position = 0;
+    let paced = 0;
     for await (const chunk of request as AsyncIterable<Buffer>) {
       position += chunk.copy(body, position);
       this.receivedBytes += chunk.length;
@@ -139,7 +142,8 @@ export class DistantStore implements Disposable {
     if (range !== null) response.setHeader('Content-Range', `bytes ${start}-${end - 1}/${size}`);
     response.writeHead(range === null ? 200 : 206, { 'Content-Length': end - start, ETag: '"0"' });
     const startMs = performance.now();
-    let [partStart, sent] = [0, 0];
+    let partStart = 0;
+    let sent = 0;
 
     for (const part of method === 'HEAD' ? [] : parts) {
       const wanted = part.subarray(Math.max(0, start - partStart), Math.max(0, end - partStart));

@@ -67,7 +67,8 @@ export class AvroCompatibility {
 
   #compareMeanings(reader: AvroType, writer: AvroType, path: string): void {
     if (reader.type !== writer.type && !PROMOTIONS[reader.type]?.includes(writer.type)) return;
-    const [read, written] = [meaningOf(reader), meaningOf(writer)];
+    const read = meaningOf(reader);
+    const written = meaningOf(writer);
     if (read === undefined || written === undefined || read === written) return;
     const { reader: own, writer: other } = this.#names;
     const message = `The logical type at path '${path || '/'}' is ${read} in the ${own} schema and ${written} in the ${other} schema`;

@@ -46,7 +46,8 @@ export class JsonIdentity {
   /** Returns whether the schemas are equal, including everything that they refer to. */
   isSame(one: JsonNode, other: JsonNode): boolean {
     if (one === other) return true;
-    const [id, otherId] = [this.#idOf(one), this.#idOf(other)];
+    const id = this.#idOf(one);
+    const otherId = this.#idOf(other);
     if (id === otherId) return true;
     if (!this.#uncertain.has(id) || !this.#uncertain.has(otherId)) return false;
     return getOrInsert(this.#verdicts, `${id} ${otherId}`, () => this.#compareStructure(one, other));
@@ -63,12 +64,14 @@ export class JsonIdentity {
     const pairs: Pair[] = [[one, other]];
     for (const [left, right] of pairs) {
       if (++this.#steps > MAX_STEPS || left === undefined || right === undefined) return false;
-      const [id, otherId] = [this.#idOf(left), this.#idOf(right)];
+      const id = this.#idOf(left);
+      const otherId = this.#idOf(right);
       const key = `${id} ${otherId}`;
       if (id === otherId || seen.has(key) || this.#verdicts.get(key) === true) continue;
       if (!this.#uncertain.has(id) || !this.#uncertain.has(otherId) || this.#verdicts.has(key)) return false;
       seen.add(key);
-      const [parts, otherParts] = [this.#partsOf(left), this.#partsOf(right)];
+      const parts = this.#partsOf(left);
+      const otherParts = this.#partsOf(right);
       if (parts.size !== otherParts.size) return false;
       this.#steps += parts.size;
       for (const [name, part] of parts) pairs.push([part, otherParts.get(name)]);

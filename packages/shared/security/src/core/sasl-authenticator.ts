@@ -252,7 +252,8 @@ function changeOf(before: Session | undefined, after: Pick<Session, 'mechanism' 
   if (before === undefined) return undefined;
   if (before.mechanism !== after.mechanism)
     return `SASL mechanism '${after.mechanism}' requested by client is not supported for re-authentication of mechanism '${before.mechanism}'`;
-  const [from, to] = [before.principal, after.principal];
+  const from = before.principal;
+  const to = after.principal;
   if (from.type === to.type && from.name === to.name) return undefined;
   return `Cannot change principals during re-authentication from ${from.type}.${from.name}: ${to.type}.${to.name}`;
 }

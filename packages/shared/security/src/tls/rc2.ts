@@ -57,7 +57,9 @@ function decryptBlock(key: Uint16Array, block: Buffer, out: Buffer): void {
   const shifts = [1, 2, 3, 5];
   for (let round = 15; round >= 0; round--) {
     for (let i = 3; i >= 0; i--) {
-      const [a, b, c] = [r[(i + 3) & 3]!, r[(i + 2) & 3]!, r[(i + 1) & 3]!];
+      const a = r[(i + 3) & 3]!;
+      const b = r[(i + 2) & 3]!;
+      const c = r[(i + 1) & 3]!;
       const rotated = (r[i]! >>> shifts[i]!) | (r[i]! << (16 - shifts[i]!));
       r[i] = rotated - key[4 * round + i]! - (a & b) - (~a & c);
     }

@@ -26,7 +26,8 @@ export function replacementFault(
   const allowsNames = configs.get('ssl.allow.dn.changes');
   const allowsHosts = configs.get('ssl.allow.san.changes');
   if (allowsNames && allowsHosts) return undefined;
-  const [before, after] = [entriesOf(previous), entriesOf(next)];
+  const before = entriesOf(previous);
+  const after = entriesOf(next);
   if (before.length !== after.length)
     return `Keystore entries do not match, existing store contains ${before.length} entries, new store contains ${after.length} entries`;
   const pairs = before.map((entry, i) => [entry, after[i]!] as const);

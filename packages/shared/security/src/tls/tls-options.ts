@@ -189,7 +189,8 @@ function protocolRange(configs: SslConfigs): Pick<SecureContextOptions, 'minVers
   const highest = configs.get('ssl.protocol') === 'TLSv1.2' ? 'TLSv1.2' : 'TLSv1.3';
   const usable =
     enabled.length === 0 ? versions.filter((one) => one <= highest) : versions.filter((one) => enabled.includes(one));
-  const [minVersion, maxVersion] = [usable[0], usable.at(-1)];
+  const minVersion = usable[0];
+  const maxVersion = usable.at(-1);
   if (minVersion !== undefined && maxVersion !== undefined) return { minVersion, maxVersion };
   throw new ConfigError('ssl.enabled.protocols', enabled.join(','), `must include one of ${versions.join(', ')}`);
 }

@@ -194,7 +194,8 @@ export class ProducerBatch {
   #divide(isInFirst: (index: number) => boolean): BatchHalves {
     const newPart = (): ProducerBatch =>
       new ProducerBatch(this.#options, SINGLE, Buffer.alloc(this.sizeInBytes), this.createdAtMs, this.order);
-    const [first, second] = [newPart(), newPart()];
+    const first = newPart();
+    const second = newPart();
     const deliveries = new Map(this.deliveries.map((delivery) => [delivery.index, delivery]));
     for (const [index, { timestamp, key, value, headers }] of [...new RecordBatch(this.bytes).records()].entries())
       (isInFirst(index) ? first : second).append({ timestamp, key, value, headers }, deliveries.get(index));

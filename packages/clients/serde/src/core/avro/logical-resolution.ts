@@ -36,7 +36,8 @@ const TIME_UNITS: ReadonlyMap<string, readonly [origin: string, nanos: bigint]> 
  */
 export function conversionOf(writer: AvroType, reader: AvroType, known: LogicalTypes): Conversion | undefined {
   const logical = logicalTypeOf(reader, known);
-  const [written, wanted] = [meaningOf(writer, known), meaningOf(reader, known)];
+  const written = meaningOf(writer, known);
+  const wanted = meaningOf(reader, known);
   const refuse = (what: string): never => {
     throw new SchemaError(`Cannot read ${what} of the type ${written ?? writer.type} as ${wanted ?? reader.type}`);
   };
@@ -48,7 +49,8 @@ export function conversionOf(writer: AvroType, reader: AvroType, known: LogicalT
   // Convert with the writer's type, because the scale of a decimal must come from the writer.
   if (written === wanted) return logical && ((raw) => logical.fromAvro(raw, written === 'decimal' ? writer : reader));
 
-  const [from, to] = [TIME_UNITS.get(written), TIME_UNITS.get(wanted)];
+  const from = TIME_UNITS.get(written);
+  const to = TIME_UNITS.get(wanted);
   if (from === undefined || to === undefined || from[0] !== to[0]) return () => refuse('a value');
   return (raw) => {
     const nanos = BigInt(raw as number | bigint) * from[1];

@@ -36,12 +36,10 @@ export function writeBuffered(record: BufferedRecord): Uint8Array {
 
 export function readBuffered(bytes: Uint8Array): BufferedRecord {
   const reader = new FieldReader(bytes);
-  const [timestamp, offset, topic, partition] = [
-    reader.integer(8),
-    reader.integer(8),
-    reader.text(),
-    reader.integer(4),
-  ];
+  const timestamp = reader.integer(8);
+  const offset = reader.integer(8);
+  const topic = reader.text();
+  const partition = reader.integer(4);
   const headers: Header[] = [];
   for (let count = reader.integer(4); count > 0; count--) headers.push({ key: reader.text(), value: reader.sized() });
   const prior = reader.sized();

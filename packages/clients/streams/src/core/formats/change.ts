@@ -43,7 +43,8 @@ export function changeSerde(inner: Serde<unknown>): Serde<Change> {
 }
 
 function splitFields(bytes: Uint8Array): Change<Uint8Array> {
-  const [form, body] = [bytes.at(-1), bytes.subarray(0, -1)];
+  const form = bytes.at(-1);
+  const body = bytes.subarray(0, -1);
   if (form === 0) return [null, body];
   if (form === 1) return [body, null];
   if (form !== 2) throw new CorruptDataError(`a change of a table has the unknown form ${form}`);

@@ -74,7 +74,9 @@ const F2 = new Word(0xc4ceb9fe, 0x1a85ec53);
 
 /** Returns the 128-bit hash as two big-endian 64-bit words. */
 export function murmur3(bytes: Uint8Array): Uint8Array {
-  const [first, second, block] = [new Word(0, SEED), new Word(0, SEED), new Word(0, 0)];
+  const first = new Word(0, SEED);
+  const second = new Word(0, SEED);
+  const block = new Word(0, 0);
   for (let at = 0; at < bytes.length; at += 16) {
     const isWhole = at + 16 <= bytes.length;
     first.xor(block.load(bytes, at).multiply(C1).rotate(31).multiply(C2));

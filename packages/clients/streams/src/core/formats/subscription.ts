@@ -39,7 +39,8 @@ export const subscriptionSerde: Serde<Subscription> = {
   },
   deserialize(bytes) {
     const reader = new FieldReader(bytes);
-    const [first, instruction] = [reader.integer(1), reader.integer(1)];
+    const first = reader.integer(1);
+    const instruction = reader.integer(1);
     const version = first & ~NO_HASH;
     if (version > 1 || instruction > Instruction.respondIfFound)
       throw new CorruptDataError(`a subscription has the version ${version} and the instruction ${instruction}`);

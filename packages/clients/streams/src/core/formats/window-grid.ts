@@ -61,11 +61,13 @@ function instantsIn(timeZone: string): (localMs: number) => number {
   const cached = new Map<number, number>();
 
   const find = (localMs: number): number => {
-    const [before, after] = [offsetAt(localMs - DAY_MS), offsetAt(localMs + DAY_MS)];
+    const before = offsetAt(localMs - DAY_MS);
+    const after = offsetAt(localMs + DAY_MS);
     for (const offset of [before, after]) if (offsetAt(localMs - offset) === offset) return localMs - offset;
 
     // The clock skips this time, so search for the instant of the jump.
-    let [low, high] = [localMs - after, localMs - before];
+    let low = localMs - after;
+    let high = localMs - before;
     while (high - low > 1) {
       const middle = Math.floor((low + high) / 2);
       if (offsetAt(middle) === before) low = middle;

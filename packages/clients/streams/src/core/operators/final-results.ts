@@ -115,7 +115,8 @@ export class FinalResults {
   }
 
   #emit(entry: ByteEntry): void {
-    const [store, node] = [this.#store, this.#node];
+    const store = this.#store;
+    const node = this.#node;
     const [id, timestamped] = store.resolve(entry);
     if (timestamped === undefined) return;
     const timestamp = store.plan.layout.kind === 'session' ? store.timeOf(id) : timestampOf(timestamped);

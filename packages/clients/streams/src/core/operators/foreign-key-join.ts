@@ -48,7 +48,9 @@ const SUPERSEDED = 'the table has a later version of its key';
 export function subscribe(spec: ForeignKeyJoinSpec, isVersioned: boolean): Operator {
   return (node) => {
     const { task } = node;
-    const [primaryKeys, foreignKeys, values] = [spec.primaryKey(task), spec.foreignKey(task), spec.leftValue(task)];
+    const primaryKeys = spec.primaryKey(task);
+    const foreignKeys = spec.foreignKey(task);
+    const values = spec.leftValue(task);
     const needsResponse = spec.isLeft || task.isSorted(spec.topic);
 
     return (record) => {
@@ -85,7 +87,8 @@ const prefixOf = (foreignKey: ByteKey): ByteKey => int32Key(foreignKey.length) +
 
 export function receiveSubscription(spec: ForeignKeyJoinSpec): Operator {
   return (node) => {
-    const [store, foreignKeys] = [node.task.store<KeyValueStore>(spec.subscriptions), spec.foreignKey(node.task)];
+    const store = node.task.store<KeyValueStore>(spec.subscriptions);
+    const foreignKeys = spec.foreignKey(node.task);
     return (record) => {
       const { instruction, primaryKey } = record.value as Subscription;
       const stays = instruction >= Instruction.respondAlways;
@@ -128,7 +131,8 @@ export function respondToSubscription(spec: ForeignKeyJoinSpec): Operator {
 /** When the right table changes, sends the new value to every left row that has subscribed to its key. */
 export function notifySubscribers(spec: ForeignKeyJoinSpec, isVersioned: boolean): Operator {
   return (node) => {
-    const [store, foreignKeys] = [node.task.store<KeyValueStore>(spec.subscriptions), spec.foreignKey(node.task)];
+    const store = node.task.store<KeyValueStore>(spec.subscriptions);
+    const foreignKeys = spec.foreignKey(node.task);
     const backlog = Backlog.of(node, node.name);
     return backlog.inOrder(node, (record) => {
       if (isVersioned && !record.isLatest) return node.drop('superseded', record, SUPERSEDED);
@@ -150,10 +154,12 @@ export function notifySubscribers(spec: ForeignKeyJoinSpec, isVersioned: boolean
 /** Joins a response with the left value. `requestSink` writes to the topic of the subscriptions. */
 export function resolveResponse(spec: ForeignKeyJoinSpec, requestSink: Operator): Operator {
   return (node) => {
-    const [lookUp, values] = [spec.left.open(node.task), spec.leftValue(node.task)];
+    const lookUp = spec.left.open(node.task);
+    const values = spec.leftValue(node.task);
     const isHashOf = (bytes: Uint8Array | undefined, hash: Uint8Array) =>
       bytes !== undefined && Buffer.compare(murmur3(bytes), hash) === 0;
-    const [primaryKeys, sendRequest] = [spec.primaryKey(node.task), requestSink(node)];
+    const primaryKeys = spec.primaryKey(node.task);
+    const sendRequest = requestSink(node);
     const isSorted = node.task.isSorted(spec.topic);
     if (isSorted) keepPastValues(node, spec.left.stores, node.name);
     const highest = isSorted ? node.task.time(`${spec.subscriptions.name}#resolved`) : undefined;

@@ -25,7 +25,9 @@ export function sessionWindows(spec: WindowSpec, gapMs: number, merge: Adder): O
       const closeMs = results.observe(timestamp);
       const keyBytes = store.key.encodeKey(key);
       const merged: ByteEntry[] = [];
-      let [start, end, value] = [timestamp, timestamp, initial()];
+      let start = timestamp;
+      let end = timestamp;
+      let value = initial();
 
       for (const entry of store.fetch(keyBytes, timestamp - gapMs, Number.POSITIVE_INFINITY)) {
         const session = store.windowOf(entry[0], key);

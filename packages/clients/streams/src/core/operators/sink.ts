@@ -30,10 +30,8 @@ export interface SinkSpec {
 export function sink(spec: SinkSpec): Operator {
   return ({ task, name }) => {
     const topic = fullNameOf(spec.topic, task.applicationId);
-    const [keyContext, valueContext] = [
-      { topic, isKey: true },
-      { topic, isKey: false },
-    ];
+    const keyContext = { topic, isKey: true };
+    const valueContext = { topic, isKey: false };
     const windowSize = spec.usesInnerKey ? ((spec.key as SerdeTraits).windowSize ?? 0) : 0;
     task.prepare(spec.key, topic, true, 'write');
     task.prepare(spec.value, topic, false, 'write');

@@ -214,14 +214,14 @@ class UnmatchedRecords {
     const node = this.#node;
     const isLeft = isLeftKey(id);
     const side = this.#windowStore(isLeft);
-    const [timestamp, { headers }] = [timeAt(id, 0), cause];
-    const [place, entry] = [
-      { topic: side.plan.serdeTopic, offset: -1 },
-      { timestamp, headers },
-    ];
+    const timestamp = timeAt(id, 0);
+    const { headers } = cause;
+    const place = { topic: side.plan.serdeTopic, offset: -1 };
+    const entry = { timestamp, headers };
     for (const bytes of readUnmatched(list))
       node.resume(storedContext(place, bytesOfKey(recordKeyOf(id)), bytes, entry), entry, () => {
-        const [key, value] = [side.key.decodeKey(recordKeyOf(id)), side.value.decode(bytes)];
+        const key = side.key.decodeKey(recordKeyOf(id));
+        const value = side.value.decode(bytes);
         const joined = isLeft ? this.#spec.joiner(value, null, key) : this.#spec.joiner(null, value, key);
         node.forward(createRecord(key, joined ?? null, timestamp, headers));
       });

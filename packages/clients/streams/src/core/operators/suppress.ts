@@ -46,7 +46,8 @@ export function suppressValueGetter(parent: ValueGetterSupplier, spec: StoreSpec
   return {
     stores: [spec, ...parent.stores],
     open(task, seesExpired) {
-      const [lookUp, store] = [parent.open(task, seesExpired), task.store<SuppressStore>(spec)];
+      const lookUp = parent.open(task, seesExpired);
+      const store = task.store<SuppressStore>(spec);
       return (key) => {
         const buffered = store.read(store.key.encodeKey(key));
         if (buffered === undefined) return lookUp(key);

@@ -44,9 +44,11 @@ export function joinValueGetter(spec: TableJoinSpec): ValueGetterSupplier {
   return {
     stores: [...new Set([...spec.left.stores, ...spec.right.stores])],
     open(task, seesExpired) {
-      const [lookUpLeft, lookUpRight] = [spec.left.open(task, seesExpired), spec.right.open(task, seesExpired)];
+      const lookUpLeft = spec.left.open(task, seesExpired);
+      const lookUpRight = spec.right.open(task, seesExpired);
       return (key, asOfMs) => {
-        const [left, right] = [lookUpLeft(key, asOfMs), lookUpRight(key, asOfMs)];
+        const left = lookUpLeft(key, asOfMs);
+        const right = lookUpRight(key, asOfMs);
         const value = resultOf(spec, left?.value ?? null, right?.value ?? null, key);
         return value === null
           ? undefined

@@ -85,7 +85,8 @@ export function regroup(
       };
       const send = (key: unknown, change: Change) =>
         node.forward(createRecord(key, change, record.timestamp, record.headers));
-      const [added, subtracted] = [pairOf(record.value, forNewRow), pairOf(record.old, forOldRow)];
+      const added = pairOf(record.value, forNewRow);
+      const subtracted = pairOf(record.old, forOldRow);
       if (added !== undefined && subtracted !== undefined && isSame(added.key, subtracted.key))
         return send(added.key, [added.value, subtracted.value]);
       if (subtracted !== undefined) send(subtracted.key, [null, subtracted.value]);

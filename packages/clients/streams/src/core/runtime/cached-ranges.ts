@@ -37,7 +37,8 @@ export class CachedRanges {
   }
 
   add(from: ByteKey, to: ByteKey): void {
-    const [starts, ends] = [this.#starts, this.#ends];
+    const starts = this.#starts;
+    const ends = this.#ends;
     const first = lowerBound(ends, from);
     let next = first;
     while (next < starts.length && starts[next]! <= to) next++;

@@ -59,7 +59,8 @@ interface Entry {
  * The estimated memory of an entry in bytes, without its key and value: an object, two string headers and a map slot.
  */
 const ENTRY_BYTES = 160;
-const [MIN_LOAD, MAX_LOAD] = [16, 1024];
+const MIN_LOAD = 16;
+const MAX_LOAD = 1024;
 /** Up to this many bytes, copying with a loop is faster than a native call. */
 const SHORT_BYTES = 40;
 

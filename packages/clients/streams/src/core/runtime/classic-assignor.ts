@@ -192,7 +192,8 @@ class Cohort {
       );
 
     const mean = this.#tasks.size / this.#members.length;
-    const [least, most] = [Math.floor(mean), Math.ceil(mean)];
+    const least = Math.floor(mean);
+    const most = Math.ceil(mean);
     const moves = [...claims.keys()]
       .flatMap((task) => (this.#copies.get(task) ?? []).map((copy) => ({ ...copy, task })))
       .filter(({ lag }) => lag !== Number.POSITIVE_INFINITY)
@@ -200,7 +201,8 @@ class Cohort {
       .sort((a, b) => Number(b.isFollowed) - Number(a.isFollowed) || a.lag - b.lag);
     for (const { task, member } of moves) {
       const owner = claims.get(task)!;
-      const [from, to] = [loads.get(owner)!, loads.get(member)!];
+      const from = loads.get(owner)!;
+      const to = loads.get(member)!;
       if (!(from > least && to < least) && !(from > most && to < most)) continue;
       claims.set(task, member);
       add(owner, -1);

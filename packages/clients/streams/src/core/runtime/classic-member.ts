@@ -193,7 +193,8 @@ export class ClassicMember implements GroupMember, GroupProtocol {
 
   /** Whether the leader would assign differently if it knew what this member knows now. */
   #hasNews(): boolean {
-    const [reported, { incarnation, warmup }] = [this.#reported!, this.#assignment!];
+    const reported = this.#reported!;
+    const { incarnation, warmup } = this.#assignment!;
     const owned = new Set(this.#owned('active'));
     const caughtUp = (states: readonly LocalState[]): number =>
       states.filter(({ task, isCaughtUp }) => isCaughtUp && warmup.includes(task)).length;

@@ -83,7 +83,9 @@ export class UpstreamProgress {
     );
 
     const results = getOrInsert(this.#rules, topic, () => new IdleRule(this.#idleMs)).apply(nowMs, writers);
-    let [watermarkMs, highestMs, delay] = [Number.POSITIVE_INFINITY, -1, ''];
+    let watermarkMs = Number.POSITIVE_INFINITY;
+    let highestMs = -1;
+    let delay = '';
     for (const [index, { name, timeMs, heldMs }] of writers.entries()) {
       const inputMs = results[index]!.watermarkMs;
       highestMs = Math.max(highestMs, timeMs);

@@ -72,7 +72,8 @@ export class WindowRenewal {
 
   /** The record caches must be empty. They send no tombstone for a window that they have never sent. */
   sendPage(): void {
-    const [store, running] = [this.#store, this.#running!];
+    const store = this.#store;
+    const running = this.#running!;
     const page = store.bytes.range(running.cursor, running.end, false, PAGE_LENGTH);
     let size = 0;
     for (const entry of page) {

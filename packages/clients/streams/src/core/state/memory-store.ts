@@ -19,7 +19,8 @@ export class MemoryStore implements ByteStore {
   }
 
   range(from: ByteKey, to: ByteKey | undefined, reverse: boolean, limit: number): ByteEntry[] {
-    const [low, high] = [this.#indexOf(from), to === undefined ? this.#keys.length : this.#indexOf(to)];
+    const low = this.#indexOf(from);
+    const high = to === undefined ? this.#keys.length : this.#indexOf(to);
     const keys = reverse
       ? this.#keys.slice(Math.max(low, high - limit), high).reverse()
       : this.#keys.slice(low, Math.min(high, low + limit));
@@ -28,7 +29,8 @@ export class MemoryStore implements ByteStore {
 
   /** Returns the index of the first key that is not less than `key`. */
   #indexOf(key: ByteKey): number {
-    let [low, high] = [0, this.#keys.length];
+    let low = 0;
+    let high = this.#keys.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (this.#keys[middle]! < key) low = middle + 1;

@@ -19,7 +19,8 @@ export class SuppressStore extends StateStore {
    */
   write(key: ByteKey, buffered: Uint8Array | null, before: Uint8Array | undefined): void {
     this.bytes.put(`k${key}`, buffered);
-    const [was, is] = [before && bufferTimeOf(before), buffered === null ? undefined : bufferTimeOf(buffered)];
+    const was = before && bufferTimeOf(before);
+    const is = buffered === null ? undefined : bufferTimeOf(buffered);
     if (was === is) return;
     if (was !== undefined) this.bytes.put(`t${timeKey(was)}${key}`, null);
     if (is !== undefined) this.bytes.put(`t${timeKey(is)}${key}`, NO_BYTES);

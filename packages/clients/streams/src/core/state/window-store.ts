@@ -110,7 +110,8 @@ export class WindowStore extends StateStore implements TableStore {
     const from = Math.max(fromMs, this.liveFromMs, 0);
     if (from > Math.min(toMs, this.observedMs)) return [];
     if (this.#isByTime) return this.#fetchByTime(key, from, toMs);
-    const [low, high] = [this.idAt(key, from), this.idAt(key, toMs + 1)];
+    const low = this.idAt(key, from);
+    const high = this.idAt(key, toMs + 1);
     return reverse ? scan(this.bytes, low, high, true) : scanShortRange(this.bytes, low, high);
   }
 

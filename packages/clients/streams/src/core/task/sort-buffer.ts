@@ -160,12 +160,10 @@ function writeRecord({ offset, timestamp, keyBytes, valueBytes, headers }: Input
 
 function readRecord(bytes: Uint8Array): InputRecord {
   const reader = new FieldReader(bytes);
-  const [offset, timestamp, keyBytes, valueBytes] = [
-    reader.integer(8),
-    reader.integer(8),
-    reader.sized(),
-    reader.sized(),
-  ];
+  const offset = reader.integer(8);
+  const timestamp = reader.integer(8);
+  const keyBytes = reader.sized();
+  const valueBytes = reader.sized();
   const headers: Header[] = [];
   while (reader.remaining > 0) headers.push({ key: reader.text(), value: reader.sized() });
   return { offset, timestamp, keyBytes, valueBytes, headers };

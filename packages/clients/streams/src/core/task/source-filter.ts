@@ -29,7 +29,8 @@ export function sourceFilter(
 ): (record: InputRecord) => InputRecord | undefined {
   if (plan.changelogConfigs !== undefined) return (record) => record;
   const { name: processorNodeId, serdeTopic: topic } = plan;
-  const [keys, values] = [new Codec(plan.key, topic, true), new Codec(plan.value, topic, false)];
+  const keys = new Codec(plan.key, topic, true);
+  const values = new Codec(plan.value, topic, false);
 
   return ({ offset, timestamp, keyBytes: key, valueBytes: value, headers }) => {
     const drop = (reason: TaskEvent['reason'], message: string): undefined => {

@@ -311,7 +311,8 @@ export class Task {
 
   /** Checks whether the watermarks may have changed, or an idle operator's time should advance. */
   #watchTime(nowMs: number): void {
-    const [inputs, first] = [this.#inputs, this.#first];
+    const inputs = this.#inputs;
+    const first = this.#first;
     const beforeMs = first.context.streamTimeMs;
     if (inputs.updateWatermarks() || inputs.idleDeadlineMs <= nowMs) this.#needAdvance();
     if (first.context.streamTimeMs > beforeMs) first.endRecord();

@@ -42,7 +42,8 @@ export class UpstreamWatermark {
 
   /** Applies the reports that end at or before `nextOffset`. Returns true if anything has changed. */
   update(nextOffset: number): boolean {
-    const [beforeMs, wasIdle] = [this.ms, this.isIdle];
+    const beforeMs = this.ms;
+    const wasIdle = this.isIdle;
     while (this.#pending.length > 0 && this.#pending[0]!.endOffset <= nextOffset) {
       this.#applied = this.#pending.shift()!;
       this.ms = Math.max(this.ms, this.#applied.watermarkMs);

@@ -27,10 +27,8 @@ export function describeAsText(nodes: readonly GraphNode[]): string {
 
   const textOf = (node: GraphNode): string => {
     const { name, source, sink } = node;
-    const [children, parents] = [
-      `\n      --> ${listed(childrenOf(node))}`,
-      `\n      <-- ${listed([...new Set(node.parents)])}`,
-    ];
+    const children = `\n      --> ${listed(childrenOf(node))}`;
+    const parents = `\n      <-- ${listed([...new Set(node.parents)])}`;
     if (source !== undefined)
       return `Source: ${name} (topics: [${source.topics.map((topic) => topic.name).join(', ')}])${children}`;
     if (sink !== undefined)

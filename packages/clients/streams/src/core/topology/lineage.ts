@@ -41,7 +41,8 @@ export function findTimedRepartitions({ subtopologies, applicationId, lookups }:
     ),
   ].flatMap((reader) =>
     sourcesOf(reader).map(({ source }) => {
-      const [sink, topic] = [source!.writer!, source!.topics[0]!];
+      const sink = source!.writer!;
+      const topic = source!.topics[0]!;
       return {
         topic: fullNameOf(topic, applicationId),
         sink,

@@ -136,7 +136,8 @@ function swapIn(state: LogState, added: readonly LogSegment[], replaced: readonl
 }
 
 function describe({ baseOffset, size, modifiedMs, offsetIndex, timeIndex }: LogSegment): SegmentToClean {
-  const [offsetIndexSize, timeIndexSize] = [offsetIndex.sizeInBytes, timeIndex.sizeInBytes];
+  const offsetIndexSize = offsetIndex.sizeInBytes;
+  const timeIndexSize = timeIndex.sizeInBytes;
   return { baseOffset, size, modifiedMs, offsetIndexSize, timeIndexSize };
 }
 

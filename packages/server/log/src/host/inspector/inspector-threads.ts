@@ -109,7 +109,9 @@ export class InspectorThreads {
    * `OBSERVED_MS`.
    */
   #isOverworked(): boolean {
-    const [count, before, atMs] = [this.#threads.length, this.#observed, this.#clock.monotonicMs()];
+    const count = this.#threads.length;
+    const before = this.#observed;
+    const atMs = this.#clock.monotonicMs();
     if (count > 0 && atMs - before.atMs < OBSERVED_MS) return false;
     const busySeconds = this.running.reduce((sum, thread) => sum + thread.busySeconds, 0);
     this.#observed = { atMs, busySeconds };

@@ -23,7 +23,8 @@ export const isRangeNotation = (host: string): boolean => host.includes('/');
 /** Parses a host with a slash. Returns Kafka's reason if it is not a valid range. */
 export function parseAddressRange(text: string): AddressRange | string {
   const slash = text.indexOf('/');
-  const [host, prefix] = [text.slice(0, slash), text.slice(slash + 1)];
+  const host = text.slice(0, slash);
+  const prefix = text.slice(slash + 1);
   const prefixLength = Number(prefix);
   const unparsable = (what: string, detail = ''): string => `Could not parse [${what}]${detail && ` - ${detail}`}`;
 

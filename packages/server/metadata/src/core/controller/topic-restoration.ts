@@ -39,7 +39,8 @@ export function planRestoration(
     };
 
   const textOf = (wanted: string): string => topic.configs.find(({ name }) => name === wanted)?.value ?? '';
-  const [topicId, epoch] = [textOf(RESTORE_TOPIC_ID) as Uuid, textOf(RESTORE_LEADER_EPOCH)];
+  const topicId = textOf(RESTORE_TOPIC_ID) as Uuid;
+  const epoch = textOf(RESTORE_LEADER_EPOCH);
   if (!/^[\w-]{21}[AQgw]$/.test(topicId) || isReservedDirectory(topicId) || !/^\d{1,9}$/.test(epoch)) {
     const message = `${RESTORE_TOPIC_ID} must be a topic ID, and ${RESTORE_LEADER_EPOCH} a leader epoch.`;
     return { error: failure(ErrorCode.INVALID_CONFIG, message) };

@@ -82,7 +82,8 @@ function spreadOverHosts(assignments: readonly number[][], brokers: readonly Usa
 
   for (const replicas of assignments) {
     for (const [index, id] of replicas.entries()) {
-      const [current, hosts] = [byId.get(id)!, replicas.map((replica) => byId.get(replica)!.host)];
+      const current = byId.get(id)!;
+      const hosts = replicas.map((replica) => byId.get(replica)!.host);
       if (hosts.indexOf(current.host) === index) continue;
 
       const isElsewhere = ({ rack }: UsableBroker): number => Number(rack !== current.rack);

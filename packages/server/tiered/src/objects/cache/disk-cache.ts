@@ -63,7 +63,8 @@ export class DiskCache {
    */
   read(keys: readonly string[], pages: readonly Uint8Array[]): Promise<boolean> {
     return this.#each(keys, async (key, index) => {
-      const [entry, page] = [this.#entries.get(key), pages[index]!];
+      const entry = this.#entries.get(key);
+      const page = pages[index]!;
       if (entry === undefined) return false;
       entry.usedMs = this.#options.clock.monotonicMs();
       return (
@@ -80,7 +81,8 @@ export class DiskCache {
     const { clock, size, stats } = this.#options;
     if (size < PAGE_SIZE || clock.monotonicMs() < this.#pausedUntilMs) return true;
     return this.#each(keys, async (key, index) => {
-      const [slot, page] = [this.#nextSlot, pages[index]!];
+      const slot = this.#nextSlot;
+      const page = pages[index]!;
       this.#nextSlot = (slot + 1) % Math.floor(size / PAGE_SIZE);
       const replaced = this.#keyBySlot[slot] ?? '';
       if (this.#entries.get(replaced)?.slot === slot) this.#entries.delete(replaced);

@@ -38,7 +38,8 @@ export function decodeChunkSizes(text: string, count: number): number[] {
   const bytes = Buffer.from(decompress('zstd', Buffer.from(text, 'base64'), HEADER_SIZE + 4 * count));
   if (bytes.readUInt32BE() !== count) throw new Error(`it does not have ${count} chunks`);
   if (count <= 1) return count === 0 ? [] : [bytes.readUInt32BE(4)];
-  const [base, width] = [bytes.readUInt32BE(4), bytes[8]!];
+  const base = bytes.readUInt32BE(4);
+  const width = bytes[8]!;
   const sizes = Array.from(
     { length: count - 1 },
     (_, index) => base + bytes.readUIntBE(HEADER_SIZE + index * width, width),

@@ -63,7 +63,8 @@ export class KeyRing {
    * cryptographically secure.
    */
   newKey(pairId: string): DataKey & { readonly wrapped: WrappedKey } {
-    const [key, aad] = [crypto().randomBytes(32), crypto().randomBytes(32)];
+    const key = crypto().randomBytes(32);
+    const aad = crypto().randomBytes(32);
     const encrypted = crypto().publicEncrypt({ key: this.pairs.get(pairId)!.publicKey, ...OAEP }, key);
     return { key, aad, wrapped: { dataKey: `${pairId}:${encrypted.toString('base64')}`, aad: aad.toString('base64') } };
   }

@@ -13,7 +13,9 @@ export interface ObjectKeys {
   readonly manifest: string;
 }
 
-const [SIZE_TAG, PREFIX_TAG, KEY_TAG] = [0, 1, 2];
+const SIZE_TAG = 0;
+const PREFIX_TAG = 1;
+const KEY_TAG = 2;
 const KEY = /^([\w.-]+)-([\w-]{22})\/(\d+)\/(\d{20})-([\w-]{22})\.(?:log|indexes|rsm-manifest)$/;
 
 export const MANIFEST_SUFFIX = '.rsm-manifest';

@@ -9,7 +9,8 @@ export const PAGE_SIZE = 256 << 10;
 
 /** Returns a function that copies each piece it receives into `targets`, filling them in order. The pieces must fit. */
 export function pieceWriter(targets: readonly Uint8Array[]): (piece: Uint8Array) => void {
-  let [index, filled] = [0, 0];
+  let index = 0;
+  let filled = 0;
   return (piece) => {
     for (let position = 0; position < piece.length; ) {
       const target = targets[index]!;

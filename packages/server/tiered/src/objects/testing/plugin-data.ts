@@ -15,7 +15,8 @@ export const PLUGIN_SAMPLE = sampleSegment(2500, 1);
  * the key prefix of that format's objects.
  */
 export function pluginFormats(chunkSize: number): [string, Record<string, string>][] {
-  const [compression, encryption] = [{ 'compression.enabled': 'true' }, encryptionWith(PLUGIN_DATA, 'test')];
+  const compression = { 'compression.enabled': 'true' };
+  const encryption = encryptionWith(PLUGIN_DATA, 'test');
   const formats = {
     plain: {},
     compressed: compression,

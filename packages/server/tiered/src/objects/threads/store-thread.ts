@@ -107,7 +107,8 @@ function sourceOf(id: OperationId, { size, region }: OpenLog): ByteSource {
 }
 
 function paceOf(id: OperationId, logSize: number): CopyOptions['pace'] {
-  let [grantedBytes, usedBytes] = [0, 0];
+  let grantedBytes = 0;
+  let usedBytes = 0;
   return async (size) => {
     usedBytes += size;
     while (grantedBytes < Math.min(usedBytes, logSize)) {

@@ -36,14 +36,18 @@ export function temporalText(timeMs: number): string {
   return timeMs % DAY_MS === 0 ? day! : `${day}T${time}`;
 }
 
-const [STRING, BOOLEAN] = [schemaOf.string(), schemaOf.boolean()];
-const [DATE, TIME, TIMESTAMP] = [schemaOf.date(), schemaOf.time(), schemaOf.timestamp()];
+const STRING = schemaOf.string();
+const BOOLEAN = schemaOf.boolean();
+const DATE = schemaOf.date();
+const TIME = schemaOf.time();
+const TIMESTAMP = schemaOf.timestamp();
 /** The numeric schemas, from narrowest to widest. */
 const NUMBERS = (['int8', 'int16', 'int32', 'int64', 'float32', 'float64'] as const).map((type): Schema => ({ type }));
 const NUMBER = /^(?=[\d+-])[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d{1,4})?$/;
 const TEMPORAL = /^(?:(\d{4}-\d\d-\d\d)(?:T(?=\d)|$))?(\d\d:\d\d:\d\d\.\d{3}Z)?$/;
-/** Longer numbers and deeper nesting are left as strings, so that no header is expensive to parse. */
-const [MAX_NUMBER_LENGTH, MAX_NESTING] = [1000, 100];
+// Longer numbers and deeper nesting are left as strings, so that no header is expensive to parse.
+const MAX_NUMBER_LENGTH = 1000;
+const MAX_NESTING = 100;
 const QUOTED = /\s*"([^"\\]*(?:\\.[^"\\]*)*)"\s*/sy;
 const BARE = /\s*(?:(?:\d{4}-\d\d-\d\dT)?\d\d:\d\d:\d\d\.\d{3}Z\s*|[^:,{}[\]"]+)/y;
 const DELIMITER = /\s*([:,{}[\]])\s*/y;
@@ -112,7 +116,8 @@ class CollectionParser {
   }
 
   #collection(end: ']' | '}', depth: number): Data | undefined {
-    const [keys, values]: [Data[], Data[]] = [[], []];
+    const keys: Data[] = [];
+    const values: Data[] = [];
     for (let hasComma = true; !this.#take(DELIMITER, end); hasComma = this.#take(DELIMITER, ',') !== undefined) {
       if (!hasComma) return undefined;
       if (end === '}') {
@@ -169,7 +174,8 @@ function arrayOf(parts: readonly Data[]): Data {
 }
 
 function mapOf(keys: readonly Data[], values: readonly Data[]): Data {
-  const [keySchema, valueSchema] = [commonSchema(keys), commonSchema(values)];
+  const keySchema = commonSchema(keys);
+  const valueSchema = commonSchema(values);
   if (keySchema === undefined || valueSchema === undefined)
     return { value: new Map(keys.map((key, index) => [withoutSchema(key), withoutSchema(values[index]!)])) };
   return {

@@ -15,7 +15,9 @@ export function placeholderTest(setting: string, isPlainJson = false): (value: u
   const bytes = placeholderBytes(setting);
   if (bytes.length === 0) return () => false;
   const { unscaled } = Decimal.fromBytes(bytes, 0);
-  const [text, uuid, numbers] = [String(bytes), nameUuid(bytes), new Int8Array(bytes)];
+  const text = String(bytes);
+  const uuid = nameUuid(bytes);
+  const numbers = new Int8Array(bytes);
   const hstore = JSON.stringify({ [text]: text });
   const base64 = isPlainJson ? bytes.toString('base64') : text;
   const isPlaceholder = (value: unknown): boolean => {

@@ -42,10 +42,8 @@ export function envelopeWriter(writer: JsonWriter): (data: Data) => Buffer {
   const prefixes = perSchema((schema: Schema) => Buffer.from(prefixOf(schemaText(schema, writer))));
   const withoutSchema = Buffer.from(prefixOf('null'));
   return (data) => {
-    const [prefix, rest] = [
-      data.schema === undefined ? withoutSchema : prefixes(data.schema),
-      `${writer.write(data)}}`,
-    ];
+    const prefix = data.schema === undefined ? withoutSchema : prefixes(data.schema);
+    const rest = `${writer.write(data)}}`;
     const bytes = Buffer.allocUnsafe(prefix.length + Buffer.byteLength(rest));
     bytes.set(prefix);
     bytes.write(rest, prefix.length);
@@ -85,7 +83,8 @@ export class EnvelopeReader {
     if (cursor.peek() !== 'OBJECT') throw new DataError(NO_ENVELOPE);
 
     const parts = new Map(members(cursor, () => cursor.skip())) as Map<string, string>;
-    const [text, payload] = [parts.get('schema'), parts.get('payload')];
+    const text = parts.get('schema');
+    const payload = parts.get('payload');
     if (parts.size !== 2 || text === undefined || payload === undefined) throw new DataError(NO_ENVELOPE);
 
     const known = this.#byText.get(text) ?? this.#learn(text);

@@ -122,7 +122,8 @@ export class JsonReader {
   }
 
   #map(schema: MapSchema, field: string | undefined): ReadPresent {
-    const [key, value] = [this.#compile(schema.keys, field), this.#compile(schema.values, field)];
+    const key = this.#compile(schema.keys, field);
+    const value = this.#compile(schema.values, field);
     if (schema.keys.type === 'string')
       return (cursor, kind) => (kind === 'OBJECT' ? new Map(inHashOrder(members(cursor, value))) : undefined);
     const pair = (cursor: JsonCursor): Entry<unknown> => {
@@ -202,7 +203,8 @@ function float(text: string): number {
   const even = Math.fround(value);
   const odd = 2 * value - even;
   if (even === value || !Number.isFinite(odd) || Math.fround(odd) !== odd) return even;
-  const [given, halfway] = [Decimal.parse(text), Decimal.parse(value.toPrecision(100))];
+  const given = Decimal.parse(text);
+  const halfway = Decimal.parse(value.toPrecision(100));
   const scale = Math.max(given.scale, halfway.scale);
   const excess = given.withScale(scale).unscaled - halfway.withScale(scale).unscaled;
   return excess === 0n || excess > 0n === even > odd ? even : odd;

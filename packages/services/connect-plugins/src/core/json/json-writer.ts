@@ -151,7 +151,8 @@ export class JsonWriter {
   }
 
   #map(schema: MapSchema, field: string | undefined): (map: Map<unknown, unknown>) => string {
-    const [key, value] = [this.#compile(schema.keys, field), this.#compile(schema.values, field)];
+    const key = this.#compile(schema.keys, field);
+    const value = this.#compile(schema.values, field);
     if (schema.keys.type !== 'string')
       return (map) => `[${joined(map, (entry) => `[${key(entry[0])},${value(entry[1])}]`)}]`;
     const name = (text: string): string => (text === 'null' ? '"null"' : text);
@@ -178,7 +179,8 @@ export class JsonWriter {
  * record to record.
  */
 function fieldWriter(prefix: string, write: Write): Write {
-  let [last, text]: [unknown, string] = [{}, ''];
+  let last: unknown = {};
+  let text: string = '';
   return (value) => {
     if (typeof value === 'object' && value !== null) return prefix + write(value);
     if (!Object.is(value, last)) {
@@ -219,9 +221,7 @@ const writers = (['base64', 'numeric'] as const).map((decimalFormat) =>
  * jsonText({ schema: schemaOf.decimal(2), value: Decimal.parse('1.50') }, { decimalFormat: 'numeric' }); // '1.50'
  */
 export function jsonText(data: Data, options: JsonOptions = {}): string {
-  const [format, nulls] = [
-    options.decimalFormat === 'numeric' ? 1 : 0,
-    options.replacesNullWithDefault === false ? 1 : 0,
-  ];
+  const format = options.decimalFormat === 'numeric' ? 1 : 0;
+  const nulls = options.replacesNullWithDefault === false ? 1 : 0;
   return writers[format]![nulls]!.write(data);
 }

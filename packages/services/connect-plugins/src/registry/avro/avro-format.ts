@@ -28,7 +28,8 @@ export function avroFormat(settings: AvroSettings, logger: Logger): ConnectForma
     replacesNullWithDefault: !settings['ignore.default.for.nullables'],
   };
   const compiler = new AvroWriterCompiler(mapping, defaultWarning(logger, KEEP_NULLS));
-  const [input, output] = [new AvroInput(), new AvroOutput()];
+  const input = new AvroInput();
+  const output = new AvroOutput();
 
   const withLength = (bytes: Uint8Array): Buffer => {
     output.start(NO_PREFIX);

@@ -292,7 +292,8 @@ export class AvroTypeMapper {
 }
 
 function scalarOf(type: Annotated, plain: PrimitiveType): Schema {
-  const [logical, narrow] = [property(type, 'logicalType'), property(type, 'connect.type')];
+  const logical = property(type, 'logicalType');
+  const narrow = property(type, 'connect.type');
   if (plain === 'bytes' && logical === 'decimal') {
     const precision = property(type, 'precision') ?? DEFAULT_PRECISION;
     return schemaOf.decimal(

@@ -109,7 +109,8 @@ export class AvroWriterCompiler {
       throw new DataError(`A value without a schema does not fit the Avro type ${avroTypeName(type)}`);
     }
 
-    const [fits, write] = [typeCheckOf(schema), this.#branch(schema, type, field)];
+    const fits = typeCheckOf(schema);
+    const write = this.#branch(schema, type, field);
     const nullAt = type.type === 'union' ? type.branches.findIndex((branch) => branch.type === 'null') : -1;
     const keepsNull = this.#mapping.replacesNullWithDefault === false && schema.optional;
     const fallback = keepsNull ? null : (schema.defaultValue ?? null);
@@ -154,7 +155,8 @@ export class AvroWriterCompiler {
 
   #present(schema: Schema, type: AvroType, field: string | undefined): Write<never> {
     if (type.type === 'union' || !TARGETS[schema.type].includes(type.type)) throw mismatch(schema, type, field);
-    const [logical, wanted] = [LOGICAL_TYPES.get(schema.name), type.properties.get('logicalType')];
+    const logical = LOGICAL_TYPES.get(schema.name);
+    const wanted = type.properties.get('logicalType');
     if (logical !== undefined && wanted !== undefined && wanted !== logical) throw mismatch(schema, type, field);
 
     // Use the target's scale even if Avro considers it invalid, such as a negative one.
@@ -188,7 +190,8 @@ export class AvroWriterCompiler {
     const [keys, values, more] =
       type.type === 'map' ? [{ type: 'string', properties: new Map() } as const, type.values] : entry;
     if (keys === undefined || values === undefined || more !== undefined) throw mismatch(schema, type, field);
-    const [writeKey, writeValue] = [this.compile(schema.keys, keys, field), this.compile(schema.values, values, field)];
+    const writeKey = this.compile(schema.keys, keys, field);
+    const writeValue = this.compile(schema.values, values, field);
     return (output, map) =>
       writeBlock(output, map.size, map, (_, [key, value]) => {
         writeKey(output, key);

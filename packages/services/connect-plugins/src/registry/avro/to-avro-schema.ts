@@ -172,7 +172,8 @@ class SchemaMapper {
 
   /** Generates a name for an unnamed type: `prefix`, `prefix2`, and so on. Equal types get the same name. */
   #generateName(prefix: string, content: unknown): string {
-    const [known, text] = [this.#generatedNames.get(prefix) ?? [], stringifyJson(content)];
+    const known = this.#generatedNames.get(prefix) ?? [];
+    const text = stringifyJson(content);
     if (!known.includes(text)) this.#generatedNames.set(prefix, [...known, text]);
     const index = this.#generatedNames.get(prefix)!.indexOf(text);
     return index === 0 ? prefix : `${prefix}${index + 1}`;

@@ -75,7 +75,8 @@ export class JsonSchemaMapper {
   }
 
   #shape(node: JsonObject): Schema {
-    const [type, connectType] = [node.get('type'), node.get('connect.type')];
+    const type = node.get('type');
+    const connectType = node.get('connect.type');
     const branches = node.get('oneOf') ?? node.get('anyOf');
     if (branches !== undefined && !node.has('properties')) return this.#union(listOf(branches));
     if (branches !== undefined) throw new DataError('An object has properties of its own and alternatives');

@@ -55,7 +55,8 @@ export function jsonSchemaFormat(settings: JsonSchemaSettings, logger: Logger): 
       };
     },
     async reader(written) {
-      const [schema, validate] = [toConnectSchema(written as JsonSchema), await validatorOf(written)];
+      const schema = toConnectSchema(written as JsonSchema);
+      const validate = await validatorOf(written);
       return (bytes, at) => {
         const payload = asBuffer(bytes).subarray(at);
         const value = reader.read(schema, createCursor(payload));

@@ -32,7 +32,8 @@ export function protobufFormat(settings: ProtobufSettings, logger: Logger): Conn
         throw new DataError('The value has no schema, and so this converter cannot write it. Use JsonConverter.');
       const file = target as ProtobufSchema;
       const name = messageNameFor(schema, file);
-      const [fits, write] = [typeCheckOf(schema), compiler.message(schema, file.message(name))];
+      const fits = typeCheckOf(schema);
+      const write = compiler.message(schema, file.message(name));
       return {
         indexes: file.messageIndexes(name),
         write(value, prefix) {

@@ -71,7 +71,8 @@ const paramsOf = (field: DescField): Params =>
 
 function scalarOf(scalar: ScalarType, params: Params): MappedValue {
   const name = scalarName(scalar);
-  const [type, narrow] = [TYPES[name] ?? 'int64', params['connect.type']];
+  const type = TYPES[name] ?? 'int64';
+  const narrow = params['connect.type'];
   if (type === 'int32' && (narrow === 'int8' || narrow === 'int16'))
     return { schema: { type: narrow }, read: (reader) => reader[name]() };
   const schema: Schema = /\d/.test(name) && name !== type ? { type, parameters: { [TYPE]: name } } : { type };
@@ -172,7 +173,8 @@ export class MessageMapper {
     });
 
     const columns = [...unions, ...message.fields.filter((field) => field.oneof === undefined).map(columnOf)];
-    const [read, size] = [messageReader(fieldReaders), decodedSizeOf(message.fields)];
+    const read = messageReader(fieldReaders);
+    const size = decodedSizeOf(message.fields);
     return {
       schema: structOf(columns, this.#nameOf(message)),
       read(reader, end) {
@@ -217,7 +219,8 @@ export class MessageMapper {
             .message!.name.replace(/Entry$/, '')
             .replace(/(?<!^)[A-Z]/g, '_$&')
             .toLowerCase();
-    const [schema, read] = [schemaOf.map(keys.schema, values.schema, { name }), messageReader([keys, values])];
+    const schema = schemaOf.map(keys.schema, values.schema, { name });
+    const read = messageReader([keys, values]);
 
     const entries = list(
       field.number,
@@ -272,7 +275,8 @@ function structValue(columns: readonly Column[], values: unknown[]): Fields {
 }
 
 function single(part: EntryPart, value: MappedValue, hasPresence: boolean): FieldReader {
-  const [{ number }, expected] = [part, wireTypeOf(part)];
+  const { number } = part;
+  const expected = wireTypeOf(part);
   const absent = hasPresence ? null : value.read(new BinaryReader(ZEROS));
   return {
     number,

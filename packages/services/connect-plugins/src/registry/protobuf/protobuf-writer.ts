@@ -119,7 +119,8 @@ export class ProtobufWriterCompiler {
       const write = schema.type === 'map' ? this.#map(schema, whole, field) : this.#list(schema, whole, field);
       return this.#checked(schema, field, write, true);
     }
-    const [write, wireType] = [this.#value(schema, target, field), wireTypeOf(target)];
+    const write = this.#value(schema, target, field);
+    const wireType = wireTypeOf(target);
     const hasPresence = target.message !== undefined || (whole !== undefined && whole.presence !== Presence.IMPLICIT);
     const tagged: Write = (writer, value) => {
       if (hasPresence || !isZero(value)) write(writer.tag(target.number, wireType), value as never);
@@ -130,10 +131,8 @@ export class ProtobufWriterCompiler {
   #list(schema: Schema, target: DescField, field: string): Write<unknown[]> {
     if (schema.type !== 'array' || target.fieldKind !== 'list') throw mismatch(schema, field);
     const required = { ...schema.items, optional: false };
-    const [write, wireType] = [
-      this.#checked(required, field, this.#value(required, target, field), true),
-      wireTypeOf(target),
-    ];
+    const write = this.#checked(required, field, this.#value(required, target, field), true);
+    const wireType = wireTypeOf(target);
     const rejectsNull = schema.items.optional === true && (schema.items.defaultValue ?? null) === null;
 
     return (writer, items) => {
@@ -154,10 +153,8 @@ export class ProtobufWriterCompiler {
   #map(schema: MapSchema, target: DescField, field: string): Write<Map<unknown, unknown>> {
     const parts = entryPartsOf(target);
     if (parts === undefined) throw mismatch(schema, field);
-    const [writeKey, writeValue] = [
-      this.#field(schema.keys, parts[0], field),
-      this.#field(schema.values, parts[1], field),
-    ];
+    const writeKey = this.#field(schema.keys, parts[0], field);
+    const writeValue = this.#field(schema.values, parts[1], field);
     return (writer, map) => {
       for (const [key, value] of map) {
         writeKey(writer.tag(target.number, WireType.LengthDelimited).fork(), key);

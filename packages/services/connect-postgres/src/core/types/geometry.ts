@@ -3,7 +3,9 @@ import { Buffer } from 'node:buffer';
 import { schemaOf } from '@skarab/connector';
 import { type ColumnType, debezium, OPTIONAL } from './column-type.ts';
 
-const [POINT, LINE_STRING, POLYGON] = [1, 2, 3];
+const POINT = 1;
+const LINE_STRING = 2;
+const POLYGON = 3;
 const HAS_SRID = 0x20000000;
 
 const numbersOf = (text: string): number[] => (text.match(/[^()[\]{}<>,]+/g) ?? []).map(Number);

@@ -15,7 +15,9 @@ function parseInterval(text: string) {
   const part = (index: number): number => Number(match[index] ?? 0);
   // Use `0 - value`, because `-value` would produce -0.
   const signed = (value: number): number => (match[4] === '-' ? 0 - value : value);
-  const [hours, minutes, seconds] = [signed(part(5)), signed(part(6)), signed(part(7))];
+  const hours = signed(part(5));
+  const minutes = signed(part(6));
+  const seconds = signed(part(7));
   return {
     years: part(1),
     months: part(2),

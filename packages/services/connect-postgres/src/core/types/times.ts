@@ -36,7 +36,9 @@ function temporalType(
   return { schema, parse, zero: '1970-01-01' };
 }
 
-const [int8, int32, string] = [schemaOf.int8(OPTIONAL), schemaOf.int32(OPTIONAL), schemaOf.string(OPTIONAL)];
+const int8 = schemaOf.int8(OPTIONAL);
+const int32 = schemaOf.int32(OPTIONAL);
+const string = schemaOf.string(OPTIONAL);
 const DATE_FIELDS = { year: int32, month: int8, day: int8 };
 const TIME_FIELDS = { hour: int8, minute: int8, second: int8, nanos: int32 };
 

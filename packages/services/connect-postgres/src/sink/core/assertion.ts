@@ -4,7 +4,8 @@
  */
 import { quoteLiteral } from '../../connection/sql.ts';
 
-const [START, END] = ['<<skarab ', ' skarab>>'];
+const START = '<<skarab ';
+const END = ' skarab>>';
 
 /** Returns a SELECT that fails with `message` unless `rows`, a FROM clause, has exactly `count` rows. */
 export function assertCount(rows: string, count: number, message: string): string {
@@ -14,6 +15,7 @@ export function assertCount(rows: string, count: number, message: string): strin
 
 /** Returns the message of the assertion that has caused a database error, if any. */
 export function failedAssertion({ message }: Error): string | undefined {
-  const [start, end] = [message.indexOf(START), message.lastIndexOf(END)];
+  const start = message.indexOf(START);
+  const end = message.lastIndexOf(END);
   return start < 0 || end < 0 ? undefined : message.slice(start + START.length, end);
 }

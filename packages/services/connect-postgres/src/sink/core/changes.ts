@@ -126,7 +126,8 @@ export class ChangeReader {
       columns: fields.map(({ name, schema }) => ({ name: nameOf(name), schema })),
       keyCount: key.length,
     });
-    const [shape, exact] = [named((name) => this.#nameOf(name)), named(String)];
+    const shape = named((name) => this.#nameOf(name));
+    const exact = named(String);
 
     return {
       ...shape,

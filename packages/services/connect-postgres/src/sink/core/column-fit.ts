@@ -58,7 +58,8 @@ export function columnFit(
   const widest = WIDEST.get(element);
   if (widest === undefined) return undefined;
 
-  const [type, natural] = [shortTypeName(baseType), columnTypeOf(schema)];
+  const type = shortTypeName(baseType);
+  const natural = columnTypeOf(schema);
   const problem = `The value does not fit the column ${name} of the type ${baseType}. Change the type of the column.`;
   if (TEMPORAL.test(widest) && /^(smallint|integer|bigint|real|double|numeric)/.test(natural))
     throw new DataError(problem);

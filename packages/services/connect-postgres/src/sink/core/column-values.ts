@@ -205,7 +205,8 @@ function compositeMapping(schema: Schema, target: string | undefined): Mapping {
 }
 
 function numericOf(schema: Schema): string {
-  const [precision, scale] = [Number(schema.parameters?.['connect.decimal.precision']), scaleOf(schema)];
+  const precision = Number(schema.parameters?.['connect.decimal.precision']);
+  const scale = scaleOf(schema);
   return Number.isInteger(precision) && precision <= 1000 && scale >= 0 && scale <= precision
     ? `numeric(${precision},${scale})`
     : 'numeric';

@@ -59,8 +59,10 @@ export function createTarget(shape: TableShape, columns: readonly Column[], time
   const fits = shape.columns.map((field, index) => columnFit(field, chosen[index]!));
 
   const literals = shape.columns.map(({ name, schema }, index) => {
-    const [{ typeName }, fit] = [chosen[index]!, fits[index]];
-    const [print, toLocal] = [createFormatter(schema, typeName), localTimes(schema, typeName, timeZone)];
+    const { typeName } = chosen[index]!;
+    const fit = fits[index];
+    const print = createFormatter(schema, typeName);
+    const toLocal = localTimes(schema, typeName, timeZone);
     const cast = MONEY_CASTS.get(typeName) ?? '';
     return (value: unknown): string => {
       if (value === null) return 'null';

@@ -106,7 +106,8 @@ function createTable({ table, columns, keyCount }: TableShape): string[] {
 
 /** `dropped` are the columns that the records have lost at the same time. One of them may have been renamed. */
 function addColumn(table: string, field: Field, hasRows: boolean, dropped: readonly Column[]): string[] {
-  const [quoted, type] = [quoteIdentifier(field.name), columnTypeOf(field.schema)];
+  const quoted = quoteIdentifier(field.name);
+  const type = columnTypeOf(field.schema);
   const former = dropped.find((column) => shortTypeName(column.type) === type) ?? dropped[0];
   if (hasRows && former !== undefined)
     throw new PermanentError(
@@ -145,12 +146,15 @@ function backfillOf({ schema }: Field): string | null | undefined {
  * column is not widened for a string schema without a declared length.
  */
 function widerType(present: string, needed: string): string | undefined {
-  const [presentLength, neededLength] = [/^varchar\((\d+)\)$/.exec(present), /^varchar\((\d+)\)$/.exec(needed)];
+  const presentLength = /^varchar\((\d+)\)$/.exec(present);
+  const neededLength = /^varchar\((\d+)\)$/.exec(needed);
   if (presentLength && neededLength) return Number(neededLength[1]) > Number(presentLength[1]) ? needed : undefined;
   if (needed === 'text' && WIDENING_ORDERS.flat().includes(present.replace(/\(.*/, ''))) return needed;
-  const [has, needs] = [digitsOf(present), digitsOf(needed)];
+  const has = digitsOf(present);
+  const needs = digitsOf(needed);
   if (has !== undefined && needs !== undefined) {
-    const [whole, scale] = [Math.max(has.whole, needs.whole), Math.max(has.scale, needs.scale)];
+    const whole = Math.max(has.whole, needs.whole);
+    const scale = Math.max(has.scale, needs.scale);
     return whole === has.whole && scale === has.scale ? undefined : `numeric(${whole + scale},${scale})`;
   }
   if (has !== undefined) return needed === 'numeric' ? needed : undefined;

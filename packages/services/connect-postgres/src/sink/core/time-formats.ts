@@ -2,10 +2,14 @@
 import { DAY_MS, zoneOffsets } from '@skarab/base/dates';
 import { LogicalType, type Schema } from '@skarab/connector';
 
-/** Two ranges, in days since the Unix epoch: the years 1 to 9999, and the dates that PostgreSQL supports. */
-const [FIRST_ISO_DAY, LAST_ISO_DAY, FIRST_DAY, LAST_DAY] = [-719_162, 2_932_896, -2_440_588, 2_145_042_905];
-/** Debezium's values for -infinity and infinity. Timestamps at or beyond them count as infinite, in any unit. */
-const [MINUS_INFINITY, INFINITY] = [-9_223_372_036_832_400_000n, 9_223_372_036_825_200_000n];
+// Two ranges, in days since the Unix epoch: the years 1 to 9999, and the dates that PostgreSQL supports.
+const FIRST_ISO_DAY = -719_162;
+const LAST_ISO_DAY = 2_932_896;
+const FIRST_DAY = -2_440_588;
+const LAST_DAY = 2_145_042_905;
+// Debezium's values for -infinity and infinity. Timestamps at or beyond them count as infinite, in any unit.
+const MINUS_INFINITY = -9_223_372_036_832_400_000n;
+const INFINITY = 9_223_372_036_825_200_000n;
 
 export function formatDate(days: number): string {
   if (days >= FIRST_ISO_DAY && days <= LAST_ISO_DAY) return new Date(days * DAY_MS).toISOString().slice(0, 10);

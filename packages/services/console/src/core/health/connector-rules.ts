@@ -72,7 +72,8 @@ export function troubleOf(connector: ConnectorRow): Trouble | undefined {
 export function connectorFindings(connector: ConnectorRow): Finding[] {
   const trouble = troubleOf(connector);
   if (trouble === undefined) return [];
-  const [{ name }, { severity, plural, nextStep, predicate, trace }] = [connector, trouble];
+  const { name } = connector;
+  const { severity, plural, nextStep, predicate, trace } = trouble;
   return [
     {
       severity,

@@ -4,7 +4,8 @@ import { type Reading, Unknown } from '../reading.ts';
 import { brokerCause, type Finding, unknownFinding } from './findings.ts';
 import { durationText } from './wording.ts';
 
-const [DISK_WARNING, DISK_CRITICAL] = [0.85, 0.95];
+const DISK_WARNING = 0.85;
+const DISK_CRITICAL = 0.95;
 const QUORUM_LAG_MS = 10_000;
 const link = { to: 'brokers' } as const;
 

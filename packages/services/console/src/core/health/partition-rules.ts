@@ -36,7 +36,8 @@ export interface TopicReplicas {
 }
 
 export function partitionFindings({ name, partitions, minIsr, addedReplicas }: TopicReplicas): Finding[] {
-  const [offline, lacking] = [partitions.filter(isOffline), partitions.filter(isUnderReplicated)];
+  const offline = partitions.filter(isOffline);
+  const lacking = partitions.filter(isUnderReplicated);
   const moving = partitions.filter(({ partition }) => addedReplicas(partition) !== undefined);
   const minimum = lacking.length === 0 ? 0 : minIsr();
   const kinds = Map.groupBy(lacking, (one) => {

@@ -54,7 +54,8 @@ type Place = Pick<PositionTrack, 'topic' | 'partition'>;
  * rarely needs an index.
  */
 export function finderOf(group: GroupTrack | undefined): (place: Place) => PositionTrack | undefined {
-  let [cursor, index] = [0, undefined as Map<string, PositionTrack> | undefined];
+  let cursor = 0;
+  let index = undefined as Map<string, PositionTrack> | undefined;
   return (place) => {
     if (group === undefined) return undefined;
     const next = group.remembered[cursor++];

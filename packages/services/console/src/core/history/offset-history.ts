@@ -89,7 +89,8 @@ export class OffsetHistory {
   }
 
   throughputOf(topic: Topic, nowMs: number): Throughput {
-    const [recordsPerSecond, rateHistory] = [this.rateOf(topic, nowMs), this.#appended.rates(keyOf(topic))];
+    const recordsPerSecond = this.rateOf(topic, nowMs);
+    const rateHistory = this.#appended.rates(keyOf(topic));
     const known = rateHistory.flatMap(([, rate]) => rate ?? []);
     if (recordsPerSecond === undefined || known.length === 0) return { recordsPerSecond, rateHistory };
     const average = known.reduce((sum, rate) => sum + rate, 0) / known.length;

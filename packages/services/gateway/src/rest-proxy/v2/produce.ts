@@ -85,7 +85,8 @@ export async function produce(
   const permission = new WritePermission(() => client.admin(), topic);
   const encoderOf = (field: 'key' | 'value'): Promise<FieldEncoder> =>
     openEncoder(formats, permission, format, topic, field, body);
-  const [key, value] = [await encoderOf('key'), await encoderOf('value')];
+  const key = await encoderOf('key');
+  const value = await encoderOf('value');
 
   const encoded = await mapSliced(clock, records, (record) => ({
     topic,

@@ -94,7 +94,9 @@ export function addConsumerGroupRoutes(routes: V3Routes): void {
   );
 
   routes.add(`GET ${ASSIGNMENTS}`, 'Lists the partitions of a member', ASSIGNMENT.list, async (call) => {
-    const [{ resources }, group, member] = [call, call.param('group'), await findMember(call)];
+    const { resources } = call;
+    const group = call.param('group');
+    const member = await findMember(call);
     return resources.list(
       ASSIGNMENT,
       [...pathOf(group, member), 'assignments'],

@@ -3,7 +3,10 @@ import { Buffer } from 'node:buffer';
 import { ByteCollector } from '@skarab/http';
 import { RestError } from '../../requests/rest-error.ts';
 
-const [OPEN, CLOSE, QUOTE, BACKSLASH] = [0x7b, 0x7d, 0x22, 0x5c];
+const OPEN = 0x7b;
+const CLOSE = 0x7d;
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
 const WHITESPACE: ReadonlySet<number> = new Set([0x20, 0x09, 0x0a, 0x0d]);
 
 export class JsonSplitter {

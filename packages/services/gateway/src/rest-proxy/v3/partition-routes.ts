@@ -55,7 +55,8 @@ export function addPartitionRoutes(routes: V3Routes): void {
   );
 
   routes.add(`GET ${ONE}/offset`, 'Returns the first and the next offset', OFFSETS.one, async (call) => {
-    const [topic, { partition }] = [call.param('topic'), await findPartition(call, 40402)];
+    const topic = call.param('topic');
+    const { partition } = await findPartition(call, 40402);
     const offsetAt = async (at: 'earliest' | 'latest'): Promise<number> =>
       (await call.admin.listOffsets({ topic, partition, at })).offset;
     const [earliest, latest] = await Promise.all([offsetAt('earliest'), offsetAt('latest')]);
@@ -68,7 +69,9 @@ export function addPartitionRoutes(routes: V3Routes): void {
   });
 
   routes.add(`GET ${ONE}/replicas`, 'Lists the replicas of a partition', REPLICA.list, async (call) => {
-    const [{ resources }, topic, found] = [call, call.param('topic'), await findPartition(call)];
+    const { resources } = call;
+    const topic = call.param('topic');
+    const found = await findPartition(call);
     return resources.list(
       REPLICA,
       ['topics', topic, 'partitions', found.partition, 'replicas'],

@@ -23,7 +23,10 @@ export async function produceDuring(kafka: Kafka, clock: Clock, work: () => Prom
   await using producer = kafka.producer();
   const partitions = Array.from({ length: PARTITIONS }, (_, partition) => ({ topic, partition }));
   await Promise.all(partitions.map((one) => producer.send({ ...one, value: 'first' })));
-  let [acknowledged, failed, longestMs, isOver] = [PARTITIONS, 0, 0, false];
+  let acknowledged = PARTITIONS;
+  let failed = 0;
+  let longestMs = 0;
+  let isOver = false;
 
   const writers = partitions.map(async (one) => {
     for (; !isOver; await sleep(clock, INTERVAL_MS)) {

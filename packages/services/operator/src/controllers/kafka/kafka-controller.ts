@@ -29,7 +29,9 @@ import { perform } from './perform.ts';
  * - `WAITING_MS`: the operator is waiting for a change.
  * - `FAILED_MS`: a step has failed.
  */
-const [READY_MS, WAITING_MS, FAILED_MS] = [5000, 1000, 10_000];
+const READY_MS = 5000;
+const WAITING_MS = 1000;
+const FAILED_MS = 10_000;
 /** The maximum age of the observed Kafka state. Older state is read again before a decision. */
 const LIVE_MS = 1000;
 /**

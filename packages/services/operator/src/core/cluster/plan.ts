@@ -25,7 +25,8 @@ export function planChanges(
 ): string[] {
   const known = stored ?? initialClusterState(spec, observed);
   const view = { spec, clusterState: desiredClusterState({ spec, clusterState: known, observed }), observed };
-  const [was, now] = [before?.configuration.dynamic ?? {}, spec.configuration.dynamic];
+  const was = before?.configuration.dynamic ?? {};
+  const now = spec.configuration.dynamic;
   const changed =
     known.nodes.length === 0 ? [] : Object.keys({ ...was, ...now }).filter((name) => was[name] !== now[name]);
   const isRaised = before !== undefined && spec.metadataLevel > before.metadataLevel;

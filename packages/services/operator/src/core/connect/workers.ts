@@ -61,7 +61,8 @@ export function workerProperties(spec: WorkersSpec, group: GroupSpec, secrets: S
       message: `The workers run Kafka ${KAFKA_VERSION}, and not ${spec.version}.`,
     });
 
-  const [config, security] = [allowedConfig(group, warnings), buildSecurityConfig(group, secrets)];
+  const config = allowedConfig(group, warnings);
+  const security = buildSecurityConfig(group, secrets);
   const providers = Object.entries(PROVIDERS).map(([name, type]) => [
     `config.providers.${name}.class`,
     `org.apache.kafka.common.config.provider.${type}ConfigProvider`,
@@ -107,7 +108,8 @@ export const usesConnectorResources = (connect: KubeObject): boolean => isAnnota
 
 /** @throws the errors of `buildSecurityConfig`. */
 export function connectWorkload(resource: ConnectResource, secrets: Secrets): Workload {
-  const [spec, warnings] = [resource.spec!, []];
+  const spec = resource.spec!;
+  const warnings: string[] = [];
   const usesFiles = hasFileConnectors(spec.build);
   const worker = withConnectorAccess(workerProperties(spec, spec, secrets, warnings), spec.template?.connectContainer);
   const files = {

@@ -38,7 +38,8 @@ export function stateOf({ status }: RebalanceResource): State | undefined {
  * started or a newer one has replaced it.
  */
 export function decideRebalance(resource: RebalanceResource, execution: Execution | undefined): RebalanceStep {
-  const [state, command] = [stateOf(resource), annotationOf(resource, COMMAND)];
+  const state = stateOf(resource);
+  const command = annotationOf(resource, COMMAND);
   const { generation } = resource.metadata;
   const { sessionId, observedGeneration } = resource.status ?? {};
   const isChanged = (sessionId === undefined ? observedGeneration : Number.parseInt(sessionId, 10)) !== generation;

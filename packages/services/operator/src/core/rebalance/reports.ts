@@ -12,7 +12,8 @@ export function proposalReport({ brokers, warnings, preconditions }: Proposal): 
   const assignments = Object.fromEntries(Object.entries(preconditions.assignments).slice(0, MAX_TOPICS));
   const loads = brokers.map(({ id, before, after }) => {
     const pair = (field: keyof typeof before, unit = 1) => {
-      const [from, to] = [before[field] / unit, after[field] / unit];
+      const from = before[field] / unit;
+      const to = after[field] / unit;
       return { before: from, after: to, diff: to - from };
     };
     const rates = { leaderNetworkInRateKB: pair('leaderBytesIn', 1024), networkOutRateKB: pair('bytesOut', 1024) };

@@ -35,7 +35,8 @@ const rankOf = ({ status, metadata }: TopicResource): string =>
  * @throws InvalidResourceError if another KafkaTopic manages the topic.
  */
 export function checkTopicOwnership(resource: TopicResource, all: readonly TopicResource[]): void {
-  const [name, former] = [topicNameOf(resource), resource.status?.topicName];
+  const name = topicNameOf(resource);
+  const former = resource.status?.topicName;
   if (former !== undefined && former !== name)
     throw new InvalidResourceError(
       `Kafka cannot rename a topic. Set spec.topicName to ${former} again.`,

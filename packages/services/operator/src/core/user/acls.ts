@@ -47,7 +47,8 @@ export interface AclStep {
  * after every step in between.
  */
 export function aclSteps(wanted: readonly AclBinding[], existing: readonly AclBinding[]): AclStep[] {
-  const [added, removed] = [without(wanted, existing), without(existing, wanted)];
+  const added = without(wanted, existing);
+  const removed = without(existing, wanted);
   const only = (acls: readonly AclBinding[], type: string) =>
     acls.filter(({ permissionType }) => permissionType === type);
   const steps: AclStep[] = [

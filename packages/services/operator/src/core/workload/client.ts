@@ -76,7 +76,8 @@ function buildAuthenticationConfig({ tls, authentication }: ClientSpec, secrets:
   if (type === 'tls') {
     if (pair === undefined || tls === undefined)
       throw new InvalidResourceError('The authentication of the type tls needs certificateAndKey, and tls beside it.');
-    const [chain, key] = [read(secrets, pair.secretName, pair.certificate), read(secrets, pair.secretName, pair.key)];
+    const chain = read(secrets, pair.secretName, pair.certificate);
+    const key = read(secrets, pair.secretName, pair.key);
     return { 'ssl.keystore.type': 'PEM', 'ssl.keystore.certificate.chain': chain, 'ssl.keystore.key': key };
   }
   if (!username || passwordSecret === undefined)

@@ -57,7 +57,8 @@ export const urlOf = (resource: KubeObject, component: Component, https = false)
  * without authentication would otherwise reject these names in the Host header.
  */
 export function allowedHostsConfig(resource: KubeObject, component: Component): StringMap {
-  const [name, { namespace }] = [nameOf(resource, component), resource.metadata];
+  const name = nameOf(resource, component);
+  const { namespace } = resource.metadata;
   return { 'allowed.hosts': `${name}-api.${namespace},${name}.${namespace},*.${name},*.${name}.${namespace}` };
 }
 
@@ -105,7 +106,9 @@ const propertiesOf = ({ files }: Workload) => Object.values(files).flatMap((file
 export function renderWorkload(workload: Workload, filesRevision: string, installation: Installation): Rendered[] {
   const { port, peers, spec } = workload;
   const { apiService, headlessService, serviceAccount, podDisruptionBudget, podSet, pod } = spec.template ?? {};
-  const [name, labels, selector] = [nameOf(workload.resource, workload), labelsOf(workload), selectorOf(workload)];
+  const name = nameOf(workload.resource, workload);
+  const labels = labelsOf(workload);
+  const selector = selectorOf(workload);
   const podSelector = { matchLabels: selector };
 
   const service = (serviceName: string, template: typeof apiService, more: object) =>
@@ -201,7 +204,8 @@ const LOG_LEVELS: StringMap = {
 
 function renderContainer(workload: Workload, installation: Installation): object {
   const { resource, spec, command, port, https } = workload;
-  const [name, template] = [nameOf(resource, workload), containerTemplate(workload)];
+  const name = nameOf(resource, workload);
+  const template = containerTemplate(workload);
   // With mTLS, the probes can only check the TCP port, because the kubelet has no client certificate.
   const needsCertificate = propertiesOf(workload).some(
     ([key, value]) => key.startsWith('ssl.client.auth') && /^(required|true)$/i.test(value),

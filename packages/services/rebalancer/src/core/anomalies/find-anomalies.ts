@@ -104,7 +104,8 @@ function diskFindings(
   { request, settings }: ProposalInputs,
 ): DetectedAnomaly[] {
   return disks.flatMap((disk): DetectedAnomaly[] => {
-    const [subject, name] = [`${id}:${disk.path}`, `The disk ${disk.path} of broker ${id}`];
+    const subject = `${id}:${disk.path}`;
+    const name = `The disk ${disk.path} of broker ${id}`;
     if (!disk.isOnline) {
       const fix: RebalanceRequest = { ...request, operation: { kind: 'fix-offline-replicas' } };
       const text = `${name} has failed.`;

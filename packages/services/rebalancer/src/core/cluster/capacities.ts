@@ -21,7 +21,8 @@ const amount = (unit: number) =>
     v.gtValue(0),
     v.transform((value) => Math.ceil(value * unit)),
   );
-const [KIB, MIB] = [amount(2 ** 10), amount(2 ** 20)];
+const KIB = amount(2 ** 10);
+const MIB = amount(2 ** 20);
 
 const ENTRY = v.object({
   brokerId: v.pipe(NUMBER, v.integer(), v.minValue(-1)),

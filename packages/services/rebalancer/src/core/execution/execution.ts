@@ -241,7 +241,8 @@ export class Execution {
     const view = new ClusterView(snapshot);
     const hasRoom = (move: Move): boolean =>
       move.copies.every((copy) => {
-        const [disk, size] = [view.diskOf(copy), this.#open.get(move)?.size ?? 0];
+        const disk = view.diskOf(copy);
+        const size = this.#open.get(move)?.size ?? 0;
         return disk !== undefined && (size === 0 || freeBytesOn(disk, this.limits.diskCapacityThreshold) >= size);
       });
     const starting = this.#isStopping ? [] : step.reassignments.filter(hasRoom);

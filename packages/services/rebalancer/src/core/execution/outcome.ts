@@ -58,7 +58,8 @@ export function* findStillLed(
   { topics }: ClusterSnapshot,
 ): Steps<string[]> {
   if (operation !== 'demote-brokers') return [];
-  const [excluded, spared] = [new Set(excludedTopics), new Set(sparedPartitions)];
+  const excluded = new Set(excludedTopics);
+  const spared = new Set(sparedPartitions);
   const led: string[] = [];
   for (const { name, partitions } of topics) {
     if (excluded.has(name)) continue;

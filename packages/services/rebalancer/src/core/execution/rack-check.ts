@@ -19,7 +19,8 @@ export function findRackRegression(
   racks: ReadonlyMap<number, string>,
 ): string | undefined {
   const count = (ids: readonly number[]) => Map.groupBy(ids, (id) => racks.get(id) ?? id);
-  const [before, after] = [count(from), count(to)];
+  const before = count(from);
+  const after = count(to);
   const largest = (groups: typeof before): number => Math.max(...groups.values().map(({ length }) => length));
 
   if (after.size < Math.min(before.size, to.length))

@@ -30,8 +30,10 @@ export class TopicReplicaGoal implements BrokerGoal {
 
   problemsAt(topic: number): readonly BrokerProblem[] {
     const model = this.#model;
-    const [lower, upper] = [this.#lower[topic]!, this.#upper[topic]!];
-    const [start, end] = [model.firstReplicaOfTopic(topic), model.firstReplicaOfTopic(topic + 1)];
+    const lower = this.#lower[topic]!;
+    const upper = this.#upper[topic]!;
+    const start = model.firstReplicaOfTopic(topic);
+    const end = model.firstReplicaOfTopic(topic + 1);
     if (end - start <= upper && lower === 0) return NO_PROBLEMS;
     const crowded = new Set<number>();
     let isMovable = false;

@@ -63,7 +63,8 @@ export function* buildModel(
   settings: GoalSettings,
 ): Steps<ClusterModel> {
   const { topics } = snapshot;
-  let [partitionCount, replicaCount] = [0, 0];
+  let partitionCount = 0;
+  let replicaCount = 0;
   for (const { partitions } of topics) {
     partitionCount += partitions.length;
     for (const state of partitions) replicaCount += replicasOf(state, options).length;

@@ -74,7 +74,8 @@ export function brokerLines(brokers: readonly BrokerReport[]): string[] {
     `${broker.id}${broker.isAlive ? '' : ' (dead)'}`,
     broker.rack ?? '-',
     ...COLUMNS.map(({ field, text, hasBar }, index) => {
-      const [before, after] = [broker.before[field], broker.after[field]];
+      const before = broker.before[field];
+      const after = broker.after[field];
       const change = text(before) === text(after) ? text(before) : `${text(before)} → ${text(after)}`;
       return hasBar ? `${bar(before, after, largest[index]!)} ${change}` : (broker.isEstimated ? '~' : '') + change;
     }),

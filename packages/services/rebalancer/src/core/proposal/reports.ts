@@ -20,7 +20,8 @@ const CHECKS_PER_STEP = 64;
 const BATCH_MS = 1000;
 
 export function* evaluateGoal(model: ClusterModel, goal: Goal): Steps<GoalState> {
-  let [problems, violation] = [0, 0];
+  let problems = 0;
+  let violation = 0;
   let worst: Problem | undefined;
   for (let place = 0; place < goal.checkCount; place++) {
     for (const problem of goal.problemsAt(place)) {

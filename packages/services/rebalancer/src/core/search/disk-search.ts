@@ -127,7 +127,8 @@ function* bestSwap(
     for (const target of amount === 0 ? [] : open.filter((disk) => disk !== source)) {
       for (const replica of candidates.get(source)!) {
         for (const back of candidates.get(target)!) {
-          const [size, backSize] = [model.sizeOf(replica), model.sizeOf(back)];
+          const size = model.sizeOf(replica);
+          const backSize = model.sizeOf(back);
           const gain = -change!(source, target, size - backSize);
           if (gain <= bestGain || gain < Math.min(amount, (size + backSize) * MIN_GAIN_FRACTION)) continue;
           const fits = fitsInTurn(target, size, source, backSize) || fitsInTurn(source, backSize, target, size);

@@ -45,7 +45,8 @@ export interface RequestedAssociation extends AssociationSettings {
  * @throws RestError 400, 42212.
  */
 export function parseResource(call: AssociationCall): Resource {
-  const [resourceName, resourceNamespace] = [nameIn(call, 'resourceName'), nameIn(call, 'resourceNamespace')];
+  const resourceName = nameIn(call, 'resourceName');
+  const resourceNamespace = nameIn(call, 'resourceNamespace');
   const resourceId = textIn(call, 'resourceId', call.query.dryRun);
   const resourceType = call.body.resourceType || 'topic';
   if (resourceType !== 'topic') throw invalidAssociation('resourceType', "must be 'topic'");

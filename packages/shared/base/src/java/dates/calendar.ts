@@ -4,7 +4,9 @@
  */
 import { StateError } from '../../errors.ts';
 
-export const [MINUTE_MS, HOUR_MS, DAY_MS] = [60_000, 3_600_000, 86_400_000];
+export const MINUTE_MS = 60_000;
+export const HOUR_MS = 3_600_000;
+export const DAY_MS = 86_400_000;
 const FIRST_GREGORIAN_DAY = -141_427;
 /**
  * 1 March of the year 0 in the Julian calendar, in days since 1970-01-01. Years are counted from March so that the leap
@@ -57,7 +59,8 @@ export function zoneOffsets(timeZone: string | undefined): (timeMs: number) => n
   const name = zoneNames(timeZone, 'longOffset');
   // Cache the offset of the last minute that was looked up, because Intl is slow and zones change their offsets only at
   // whole minutes.
-  let [lastMinute, lastOffsetMs] = [Number.NaN, 0];
+  let lastMinute = Number.NaN;
+  let lastOffsetMs = 0;
   return (timeMs) => {
     if (Math.floor(timeMs / MINUTE_MS) === lastMinute) return lastOffsetMs;
     const [, sign, hours = 0, minutes = 0, seconds = 0] = /([+-])(\d+):(\d+)(?::(\d+))?/.exec(name(timeMs)) ?? [];

@@ -91,7 +91,8 @@ export function dateParser(
   pattern: string,
   { timeZone, nowMs }: DateParserOptions,
 ): (text: string) => number | undefined {
-  const [offsetAt, firstYear] = [zoneOffsets(timeZone), new Date(nowMs).getUTCFullYear() - 80];
+  const offsetAt = zoneOffsets(timeZone);
+  const firstYear = new Date(nowMs).getUTCFullYear() - 80;
   const isNumber = (part: DateField | string | undefined): boolean =>
     typeof part === 'object' && wordsOf(part) === undefined;
   const parts = parseDatePattern(pattern).map((part, index, all) => {

@@ -114,7 +114,8 @@ export class JavaPattern {
   }
 
   #replace(text: string, replacement: string, limit: number): string {
-    let [result, position] = ['', 0];
+    let result = '';
+    let position = 0;
     for (const bounds of this.#matchesIn(text).take(limit)) {
       const textOf = (group: number): string => text.slice(bounds[2 * group], bounds[2 * group + 1]);
       result += text.slice(position, bounds[0]) + this.#expand(replacement, textOf);

@@ -104,7 +104,8 @@ export class Matcher {
   #capture(group: number, bodyBefore: (close: Step) => Step, next: Step): Step {
     let start = UNSET;
     const body = bodyBefore((position) => {
-      const [oldStart, oldEnd] = [this.bounds[2 * group]!, this.bounds[2 * group + 1]!];
+      const oldStart = this.bounds[2 * group]!;
+      const oldEnd = this.bounds[2 * group + 1]!;
       this.bounds.splice(2 * group, 2, start, position);
       if (next(position)) return true;
       this.bounds.splice(2 * group, 2, oldStart, oldEnd);
@@ -123,7 +124,8 @@ export class Matcher {
   /** Translates the repetition of a single character, which needs no recursion. */
   #run({ min, max, isGreedy }: Repetition, set: (codePoint: number) => boolean, next: Step): Step {
     return (start) => {
-      let [position, count] = [start, 0];
+      let position = start;
+      let count = 0;
       for (; ; count++) {
         if (!isGreedy && count >= min && next(position)) return true;
         if (count === max || !this.#has(set, position)) break;

@@ -34,7 +34,8 @@ export class JsonContentRules {
   }
 
   acceptsObject(reader: JsonShape, writer: JsonShape): boolean {
-    const [properties, written] = [membersOf(reader.keywords, 'properties'), membersOf(writer.keywords, 'properties')];
+    const properties = membersOf(reader.keywords, 'properties');
+    const written = membersOf(writer.keywords, 'properties');
     const [required, wasRequired] = [reader, writer].map(({ keywords }) => new Set(namesIn(keywords.get('required'))));
     const { isLenient, accepts, search } = this.#judge;
     search(properties.size + written.size);
@@ -68,20 +69,20 @@ export class JsonContentRules {
   }
 
   acceptsArray(reader: JsonShape, writer: JsonShape): boolean {
-    const [own, old] = [this.#elementsOf(reader), this.#elementsOf(writer)];
+    const own = this.#elementsOf(reader);
+    const old = this.#elementsOf(writer);
     if (reader.keywords.get('uniqueItems') === true && writer.keywords.get('uniqueItems') !== true) return false;
     const { accepts } = this.#judge;
     if (own.all !== undefined && (old.all === undefined || !accepts(own.all, old.all))) return false;
 
-    const [unevaluated, oldUnevaluated] = [
-      this.#rest(reader, 'unevaluatedItems'),
-      this.#rest(writer, 'unevaluatedItems'),
-    ];
+    const unevaluated = this.#rest(reader, 'unevaluatedItems');
+    const oldUnevaluated = this.#rest(writer, 'unevaluatedItems');
     const beyond = own.rest === true ? unevaluated : own.rest;
     const oldBeyond = old.rest === true ? oldUnevaluated : old.rest;
 
     const acceptsAt = (index: number): boolean => {
-      const [element, written] = [own.tuple[index] ?? beyond, old.tuple[index] ?? oldBeyond];
+      const element = own.tuple[index] ?? beyond;
+      const written = old.tuple[index] ?? oldBeyond;
       if (element === true || written === false) return true;
       if (element === false) return written !== true && written.kind === 'nothing';
       return written === true ? element.kind === 'anything' : accepts(element, written);

@@ -68,7 +68,8 @@ export class ConfluentJsonRules {
   }
 
   #accepts(givenReader: JsonShape, givenWriter: JsonShape): boolean {
-    const [reader, writer] = [this.#shapes.resolved(givenReader), this.#shapes.resolved(givenWriter)];
+    const reader = this.#shapes.resolved(givenReader);
+    const writer = this.#shapes.resolved(givenWriter);
     if (reader.kind === 'anything' || writer.kind === 'nothing') return true;
     const isSameKind = kindOf(reader) === kindOf(writer);
     if (isSameKind && this.#open.has(writer)) return true;
@@ -128,7 +129,8 @@ export class ConfluentJsonRules {
   }
 
   #acceptsCombination(reader: JsonShape, writer: JsonShape): boolean {
-    const [members, written] = [reader.members!, writer.members!];
+    const members = reader.members!;
+    const written = writer.members!;
     const isWider =
       reader.kind === writer.kind ||
       reader.kind === 'anyOf' ||
@@ -173,7 +175,8 @@ function keepsLimits(reader: JsonShape, writer: JsonShape): boolean {
   const kind = kindOf(reader);
   const [upper, lower] = Object.hasOwn(LIMITS, kind) ? LIMITS[kind]! : [[], []];
   const keeps = (keyword: string, sign: number): boolean => {
-    const [limit, written] = [limitOf(reader, keyword), limitOf(writer, keyword)];
+    const limit = limitOf(reader, keyword);
+    const written = limitOf(writer, keyword);
     return limit === undefined || (written !== undefined && sign * limit >= sign * written);
   };
   return upper.every((keyword) => keeps(keyword, 1)) && lower.every((keyword) => keeps(keyword, -1));
@@ -188,9 +191,11 @@ function limitOf({ keywords, isModern }: JsonShape, keyword: string): number | u
 
 /** Compares `multipleOf` as Confluent's registry does: if the factors differ, it looks only at their integer parts. */
 function keepsFactor(readerFactor: JsonNode | undefined, writerFactor: JsonNode | undefined): boolean {
-  const [factor, written] = [numberOf(readerFactor), numberOf(writerFactor)];
+  const factor = numberOf(readerFactor);
+  const written = numberOf(writerFactor);
   if (factor === undefined || factor === written) return true;
   if (written === undefined) return false;
-  const [whole, writtenWhole] = [Math.trunc(factor), Math.trunc(written)];
+  const whole = Math.trunc(factor);
+  const writtenWhole = Math.trunc(written);
   return whole !== writtenWhole && writtenWhole !== 0 && writtenWhole % whole === 0;
 }

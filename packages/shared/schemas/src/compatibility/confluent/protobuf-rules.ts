@@ -38,7 +38,8 @@ export class ConfluentProtobufRules {
   }
 
   #acceptsMessage(reader: DescMessage, writer: DescMessage): boolean {
-    const [fields, written] = [byNumber(reader.fields), byNumber(writer.fields)];
+    const fields = byNumber(reader.fields);
+    const written = byNumber(writer.fields);
     const oneofs = new Map(reader.oneofs.map((oneof) => [oneof.name, oneof]));
     const acceptsWritten = (old: DescField): boolean => {
       const own = fields.get(old.number);
@@ -57,7 +58,8 @@ export class ConfluentProtobufRules {
   }
 
   #acceptsField(reader: DescField, writer: DescField): boolean {
-    const [own, old] = [protobufFieldOf(reader), protobufFieldOf(writer)];
+    const own = protobufFieldOf(reader);
+    const old = protobufFieldOf(writer);
     const labels = [labelOf(reader), labelOf(writer)];
     const isNumber = !['message', 'group', 'string', 'bytes'].includes(own.kind);
     if (isNumber && !labels.includes(undefined) && labels[0] !== labels[1]) return false;
@@ -71,7 +73,8 @@ export class ConfluentProtobufRules {
           (old, index) => reader.entry !== undefined && this.#acceptsType(reader.entry[index]!, old),
         ) ?? false
       );
-    const [own, old] = [reader.type, writer.type];
+    const own = reader.type;
+    const old = writer.type;
     if (own?.kind !== 'message' || old?.kind !== 'message')
       return wireGroupOf(reader.kind) === wireGroupOf(writer.kind);
     if (!this.#pairs.has(old.typeName)) this.#pairs.set(old.typeName, [own, old]);

@@ -67,7 +67,8 @@ export function acceptRequest(message: Uint8Array, options: AcceptorOptions): Ke
   if (principal !== claimed) throw new CorruptDataError(`the ticket of ${principal} is not for ${claimed}`);
 
   checkTimes(ticketPart, authenticator, options.nowMs);
-  const [subkey, sequence] = [authenticator.get(6), authenticator.get(7)];
+  const subkey = authenticator.get(6);
+  const sequence = authenticator.get(7);
   const isMutual = ((requiredField(request, 2).content[1] ?? 0) & MUTUAL_REQUIRED) !== 0;
   const firstSequence = sequence === undefined ? 0 : unsigned(readInteger(sequence));
 

@@ -63,7 +63,7 @@ export function readKey(value: DerValue): KerberosKey {
 
 /** Returns `kafka/host` for a PrincipalName. */
 export function readName(value: DerValue): string {
-  const [names] = [requiredField(readFields(encoded(value)), 1)];
+  const names = requiredField(readFields(encoded(value)), 1);
   return readUntrustedDer(names.content).map(textOf).join('/');
 }
 

@@ -48,10 +48,8 @@ const hostsIn = (secret: DataObject | undefined): string[] => annotationOf(secre
  * undefined until both CAs exist.
  */
 function collectSecretInputs({ observed }: ClusterView, node: NodeState) {
-  const [cluster, clients] = [
-    observed.certificateAuthorities.cluster.state,
-    observed.certificateAuthorities.clients.state,
-  ];
+  const cluster = observed.certificateAuthorities.cluster.state;
+  const clients = observed.certificateAuthorities.clients.state;
   if (cluster === undefined || clients === undefined) return undefined;
   const own = isBroker(node) ? [...observed.listenerKeys] : [];
   const signer = {
@@ -93,7 +91,9 @@ export function* reconcileNodeSecret(view: ClusterView, node: NodeState): Phase 
   const inputs = collectSecretInputs(view, node);
   if (inputs === undefined) return;
 
-  const [name, secret, pod] = [names.pod(node), secretOf(view, node), podOf(view, node)];
+  const name = names.pod(node);
+  const secret = secretOf(view, node);
+  const pod = podOf(view, node);
   const metadata = (annotations: StringMap) => ({ name, labels: names.labels(node), annotations });
   const isExpiring = isRenewalDue(
     view,

@@ -69,7 +69,8 @@ export function* writeObjects(view: ClusterView): Phase {
  * adopted.
  */
 function* relabel(view: ClusterView, node: NodeState): Phase {
-  const [pod, wanted] = [podOf(view, node), podTemplateOf(view, node)?.pod];
+  const pod = podOf(view, node);
+  const wanted = podTemplateOf(view, node)?.pod;
   if (pod === undefined || wanted === undefined || pod.metadata.deletionTimestamp !== undefined) return;
   const labels = { ...wanted.metadata.labels, ...roleLabels(rolesOf(pod)) };
   yield* applySteps(view, [{ kind: POD, object: { ...wanted, metadata: { ...wanted.metadata, labels } } }]);

@@ -35,7 +35,8 @@ const needsKubernetesNode = ({ rackLabel, addressTypes }: NodePodTemplate): bool
 export function* launchPods(view: PodView): Phase {
   const nodes = view.clusterState.nodes.filter(({ roles }) => roles.length > 0);
   for (const node of nodes) {
-    const [pod, podTemplate] = [podOf(view, node), podTemplateOf(view, node)];
+    const pod = podOf(view, node);
+    const podTemplate = podTemplateOf(view, node);
     if (podTemplate === undefined || pod?.metadata.deletionTimestamp !== undefined) continue;
     if (pod === undefined) yield* create(view, node, podTemplate);
     else if (/^(Failed|Succeeded)$/.test(pod.status?.phase ?? '') && terminatingPvcOf(view, node) === undefined)

@@ -87,7 +87,8 @@ export function protectTerminatingPvcs(view: PodView): Phase {
 }
 
 function writeBudget(view: PodView, isOpen: boolean, template?: MetadataTemplate): Phase {
-  const [{ names }, { nodes }] = [view.spec, view.clusterState];
+  const { names } = view.spec;
+  const { nodes } = view.clusterState;
   const spec = {
     selector: { matchLabels: names.selector },
     minAvailable: nodes.length - (isOpen ? 1 : 0),
@@ -128,7 +129,8 @@ export function* roll(view: ClusterView, isConfigured: boolean): Phase {
   const unready = nodes.filter((node) => !isReady(podOf(view, node)));
 
   for (const node of nodes) {
-    const [name, pvc] = [view.spec.names.pod(node), terminatingPvcOf(view, node)?.metadata.name];
+    const name = view.spec.names.pod(node);
+    const pvc = terminatingPvcOf(view, node)?.metadata.name;
     if (pvc !== undefined && podOf(view, node) !== undefined && !isAnnotated(podOf(view, node), DELETE_POD_AND_PVC))
       yield wait(
         'VolumeMarkedForDeletion',
@@ -137,7 +139,8 @@ export function* roll(view: ClusterView, isConfigured: boolean): Phase {
   }
 
   for (const node of unready) {
-    const [name, pod] = [view.spec.names.pod(node), podOf(view, node)];
+    const name = view.spec.names.pod(node);
+    const pod = podOf(view, node);
     const isRecovering = isRecoveringLogs(view, node);
     if (stale.includes(node) && !isRecovering && mayReplaceUnready(view, node)) {
       const reason = reasonToKeepPod(view, node);

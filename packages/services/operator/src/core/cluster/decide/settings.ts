@@ -87,7 +87,8 @@ export function* configure(view: ClusterView): Phase {
 }
 
 function runsLatestFile(view: ClusterView, node: NodeState): boolean {
-  const [pod, pool] = [podOf(view, node), view.spec.pools.get(node.pool)];
+  const pod = podOf(view, node);
+  const pool = view.spec.pools.get(node.pool);
   // The file of a node whose pool is gone no longer changes, so it may lack a value until the node has been removed.
   if (pool === undefined) return false;
   if (node.roles.length === 0) return pod === undefined;

@@ -132,7 +132,8 @@ export function readVolumeIdentity(spec: ClusterSpec, observed: ObservedState): 
   const probes = wantedProbes(spec, observed);
   if (probes.length === 0) return undefined;
   let clusterId = annotationOf(spec.resource, CLUSTER_ID_ANNOTATION);
-  let [isEmpty, hasStaticQuorum] = [true, false];
+  let isEmpty = true;
+  let hasStaticQuorum = false;
 
   for (const { node, name, pvcs } of areUnprovisioned(spec, probes) ? [] : probes) {
     const report = reportOf(spec, find(observed, POD, name));

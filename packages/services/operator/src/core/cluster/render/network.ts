@@ -99,7 +99,8 @@ function routeTo(
   exposure: Exposure,
 ): Rendered {
   const { type, port, configuration: config = {} } = listener;
-  const [name, { host }] = [names.listenerService(listener, node), exposure];
+  const name = names.listenerService(listener, node);
+  const { host } = exposure;
   const { externalBootstrapRoute, externalBootstrapIngress } = kafka.template ?? {};
   const { perPodRoute, perPodIngress } = (node && pools.get(node.pool)?.template) ?? {};
   const templates =
