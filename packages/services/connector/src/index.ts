@@ -1,5 +1,4 @@
-export type { TopicPartition } from '@skarab/base';
-export { type Clock, ConfigError, type Logger, type Random, sleep } from '@skarab/base';
+export { type Clock, ConfigError, type Logger, type Random, sleep, type TopicPartition } from '@skarab/base';
 export { JavaPattern } from '@skarab/base/java-regex';
 export { DataError, PermanentError, RetriableError } from './contract/errors.ts';
 export type {

@@ -119,8 +119,8 @@ export class GroupOffsets {
   }
 
   /**
-   * Returns the committed offsets, keyed by `partitionName`. Partitions without an offset are left out. With `requireStable`,
-   * it waits for the transactions that have pending offsets.
+   * Returns the committed offsets, keyed by `partitionName`. Partitions without an offset are left out. With
+   * `requireStable`, it waits for the transactions that have pending offsets.
    *
    * @throws ClientError
    * @throws the signal's abort reason.

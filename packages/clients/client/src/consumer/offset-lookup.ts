@@ -31,8 +31,8 @@ export class OffsetLookup {
   }
 
   /**
-   * Returns the offset of the first record at or after `timestamp` in each partition, keyed by `partitionName`. A partition
-   * without such a record gets its end offset. The timestamp -1 means the end, and -2 means the start.
+   * Returns the offset of the first record at or after `timestamp` in each partition, keyed by `partitionName`. A
+   * partition without such a record gets its end offset. The timestamp -1 means the end, and -2 means the start.
    *
    * `onFound` is called as soon as a partition's offset is known, because other partitions may lack a leader for a long
    * time.

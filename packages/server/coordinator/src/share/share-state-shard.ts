@@ -46,8 +46,8 @@ export class ShareStateShard implements CoordinatorShard<ShareRecord> {
   readonly redundantOffsets: RedundantOffsets;
   readonly #timeline: Timeline;
   /**
-   * The states, keyed first by group ID and then by the result of `partitionKeyOf`. A single combined string key would be
-   * slow: a group ID may have 32,767 characters, and V8 hashes long strings by their length alone.
+   * The states, keyed first by group ID and then by the result of `partitionKeyOf`. A single combined string key would
+   * be slow: a group ID may have 32,767 characters, and V8 hashes long strings by their length alone.
    */
   readonly #groups: TimelineMap<string, TimelineMap<string, SharePartitionState>>;
 
