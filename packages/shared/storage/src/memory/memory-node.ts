@@ -55,6 +55,13 @@ export class MemoryNode {
 export class MemoryDirectory {
   readonly entries = new Map<string, MemoryDirectory | MemoryNode>();
 
+  /** The size of all files in this directory and below. */
+  get size(): number {
+    let size = 0;
+    for (const entry of this.entries.values()) size += entry.size;
+    return size;
+  }
+
   /** Returns a directory with copies of all entries. */
   copy(): MemoryDirectory {
     const copy = new MemoryDirectory();

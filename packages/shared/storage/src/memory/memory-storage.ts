@@ -11,7 +11,8 @@ import { AttachedStorage } from './attached-storage.ts';
 import { MemoryFile, type MemoryFileSystem } from './memory-file.ts';
 import { MemoryDirectory, MemoryNode } from './memory-node.ts';
 
-export type StorageOperation = 'write' | 'read' | 'truncate' | 'sync' | 'rename' | 'delete' | 'create';
+/** `modify` is the creation of a directory or a lock, or a new modification time. */
+export type StorageOperation = 'write' | 'read' | 'truncate' | 'sync' | 'rename' | 'delete' | 'create' | 'modify';
 
 export interface StorageObserver {
   /** Called before an operation; throws to make it fail. */
@@ -102,6 +103,7 @@ export class MemoryStorage implements Storage, MemoryFileSystem {
       const found = parent.entries.get(name);
       if (found instanceof MemoryNode) throw failure(directory, 'ENOTDIR');
       isNew = found === undefined;
+      if (isNew) this.observer?.before('modify', directory);
       parent = found ?? this.#create(parent, name, new MemoryDirectory());
     }
     return isNew;
@@ -168,10 +170,11 @@ export class MemoryStorage implements Storage, MemoryFileSystem {
   setModifiedMs(path: string, modifiedMs: number): void {
     const node = this.open(path, false);
     if (node === undefined) throw failure(path, 'ENOENT');
+    this.observer?.before('modify', path);
     node.modifiedMs = modifiedMs;
   }
 
-  space(): { totalBytes: number; usableBytes: number } {
+  space(_path: string): { totalBytes: number; usableBytes: number } {
     return { totalBytes: Number.MAX_SAFE_INTEGER, usableBytes: Number.MAX_SAFE_INTEGER };
   }
 
@@ -181,6 +184,7 @@ export class MemoryStorage implements Storage, MemoryFileSystem {
 
   lock(directory: string, name: string): (() => void) | null {
     const path = `${directory}/${name}`;
+    this.observer?.before('modify', path);
     if (this.#locks.has(path)) return null;
     this.#locks.add(path);
     return () => this.#locks.delete(path);
@@ -227,6 +231,11 @@ export class MemoryStorage implements Storage, MemoryFileSystem {
   async sync(path: string, node: MemoryNode): Promise<void> {
     this.observer?.before('sync', path);
     this.observer?.onSync(node);
+  }
+
+  /** Returns the size of a file, or of all files in a directory and below. */
+  usedBytes(path = '/'): number {
+    return this.#lookUp(path)?.size ?? 0;
   }
 
   /** Called when power is back after a power loss. */

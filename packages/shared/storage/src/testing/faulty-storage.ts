@@ -1,6 +1,6 @@
 /**
- * An in-memory storage that simulates the faults of real disks: I/O errors on demand, torn writes, a full disk, and
- * power loss.
+ * An in-memory storage that simulates the faults of real disks: I/O errors on demand, torn writes, full and
+ * read-only disks, and power loss.
  *
  * `crash` simulates a power loss:
  * - Each file keeps its synced content, and a random prefix of the later writes. The last of those writes may be torn.
@@ -17,6 +17,7 @@ import {
   type StorageObserver,
   type StorageOperation,
 } from '../memory/memory-storage.ts';
+import { isWithin } from '../paths.ts';
 import type { Storage } from '../ports.ts';
 
 type Change =
@@ -40,6 +41,13 @@ interface ArmedFault extends Fault {
   remaining: number;
 }
 
+/** A simulated file system. Its free space is what its files and other programs leave of its capacity. */
+interface Volume {
+  readonly root: string;
+  capacityBytes: number;
+  foreignBytes: number;
+}
+
 export class FaultyStorage extends MemoryStorage implements StorageObserver {
   readonly #random: Random;
   readonly #durable = new Map<MemoryNode, Uint8Array>();
@@ -48,7 +56,8 @@ export class FaultyStorage extends MemoryStorage implements StorageObserver {
   readonly #undo: (() => void)[] = [];
   #durableNames = 0;
   #faults: ArmedFault[] = [];
-  #usableBytes = Number.MAX_SAFE_INTEGER;
+  readonly #volumes = new Map<string, Volume>();
+  readonly #readOnly = new Set<string>();
 
   constructor(random: Random, options: MemoryStorageOptions = {}) {
     super(options);
@@ -60,19 +69,39 @@ export class FaultyStorage extends MemoryStorage implements StorageObserver {
     this.#faults.push({ ...fault, passing: fault.after ?? 0, remaining: fault.times ?? 1 });
   }
 
-  /** Removes all faults, including a full disk. */
+  /** Undoes `fail`, `fill` and `makeReadOnly`, as `crash` does too. Capacities stay. */
   heal(): void {
     this.#faults = [];
-    this.#usableBytes = Number.MAX_SAFE_INTEGER;
+    this.#readOnly.clear();
+    for (const volume of this.#volumes.values()) volume.foreignBytes = 0;
   }
 
-  /** Simulates a nearly full disk: after `usableBytes` more bytes, writes fail with ENOSPC. */
-  fill(usableBytes: number): void {
-    this.#usableBytes = usableBytes;
+  /**
+   * Makes `root` a file system of this size, or resizes it. Writes beyond it fail with ENOSPC, and deletions free
+   * space. The size may be less than `usedBytes`, or Infinity. File systems must not be nested.
+   */
+  setCapacity(capacityBytes: number, root = '/'): void {
+    this.#mount(root).capacityBytes = Math.min(capacityBytes, Number.MAX_SAFE_INTEGER);
   }
 
-  override space(): { totalBytes: number; usableBytes: number } {
-    return { totalBytes: Number.MAX_SAFE_INTEGER, usableBytes: this.#usableBytes };
+  /** Simulates another program that takes all free space of the file system at `root`, except `usableBytes`. */
+  fill(usableBytes: number, root = '/'): void {
+    const volume = this.#mount(root);
+    volume.foreignBytes = Math.max(0, volume.capacityBytes - this.usedBytes(root) - usableBytes);
+  }
+
+  /** Makes every change and sync within `root` fail with EROFS, as ext4 does after an I/O error. */
+  makeReadOnly(root = '/'): void {
+    this.#readOnly.add(root);
+  }
+
+  override space(path: string): { totalBytes: number; usableBytes: number } {
+    for (const { root, capacityBytes, foreignBytes } of this.#volumes.values()) {
+      const limitBytes = capacityBytes - foreignBytes;
+      if (limitBytes < Number.MAX_SAFE_INTEGER && contains(root, path))
+        return { totalBytes: capacityBytes, usableBytes: Math.max(0, limitBytes - this.usedBytes(root)) };
+    }
+    return super.space(path);
   }
 
   /** Returns the storage as one simulated process sees it until the next crash. */
@@ -96,6 +125,7 @@ export class FaultyStorage extends MemoryStorage implements StorageObserver {
   }
 
   before(operation: StorageOperation, path: string): void {
+    for (const root of this.#readOnly) if (operation !== 'read' && contains(root, path)) throw failure(path, 'EROFS');
     for (const fault of this.#faults) {
       if (fault.operation !== operation || !path.includes(fault.path ?? '')) continue;
       if (fault.passing-- > 0) continue;
@@ -106,13 +136,13 @@ export class FaultyStorage extends MemoryStorage implements StorageObserver {
 
   onWrite(path: string, node: MemoryNode, bytes: Uint8Array, position: number): number {
     const extending = Math.max(0, position + bytes.length - node.size);
-    if (extending > this.#usableBytes) {
-      const arriving = Math.min(bytes.length, this.#usableBytes);
+    const { usableBytes } = this.space(path);
+    if (extending > usableBytes) {
+      const arriving = Math.min(bytes.length, usableBytes);
       this.#note(node, { bytes: bytes.slice(0, arriving), position });
       node.write(bytes.subarray(0, arriving), position);
       throw failure(path, 'ENOSPC');
     }
-    this.#usableBytes -= extending;
     this.#note(node, { bytes: bytes.slice(), position });
     return bytes.length;
   }
@@ -138,6 +168,10 @@ export class FaultyStorage extends MemoryStorage implements StorageObserver {
     this.#keepNames(this.#undo.length);
   }
 
+  #mount(root: string): Volume {
+    return getOrInsert(this.#volumes, root, () => ({ root, capacityBytes: Number.MAX_SAFE_INTEGER, foreignBytes: 0 }));
+  }
+
   /** Makes the next `count` directory changes durable. */
   #keepNames(count: number): void {
     if (count <= 0) return;
@@ -161,4 +195,8 @@ export class FaultyStorage extends MemoryStorage implements StorageObserver {
       else node.write(change.bytes.subarray(0, this.#random.int(change.bytes.length + 1)), change.position);
     });
   }
+}
+
+function contains(root: string, path: string): boolean {
+  return root === '/' || isWithin(path, root);
 }

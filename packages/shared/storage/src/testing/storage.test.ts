@@ -80,3 +80,30 @@ test('faults occur at their operation, and a full storage accepts what fits', ()
   assert.deepEqual([errnoOf('56'), errnoOf('789')], ['none', 'ENOSPC']);
   assert.equal(Buffer.from(storage.readFile('/data/a')!).toString(), '14567');
 });
+
+test('each file system has its own capacity, which a deletion frees and a crash keeps', () => {
+  const storage = new FaultyStorage(seededRandom(1));
+  storage.setCapacity(10, '/a');
+  storage.crash();
+  for (const root of ['/a', '/ab']) storage.makeDirectory(root);
+  storage.replaceFile('/ab/large', new Uint8Array(100));
+  storage.replaceFile('/a/old', new Uint8Array(8));
+  assert.throws(() => storage.replaceFile('/a/new', new Uint8Array(3)), { errno: 'ENOSPC' });
+
+  storage.delete('/a/old');
+  storage.replaceFile('/a/new', new Uint8Array(3));
+  assert.deepEqual(storage.space('/a'), { totalBytes: 10, usableBytes: 7 });
+});
+
+test('a read-only file system allows only reads', () => {
+  const storage = new FaultyStorage(seededRandom(1));
+  storage.makeDirectory('/a');
+  storage.replaceFile('/a/file', new Uint8Array(8));
+  storage.makeReadOnly('/a');
+
+  assert.equal(storage.readFile('/a/file')?.length, 8);
+  assert.throws(() => storage.delete('/a/file'), { errno: 'EROFS' });
+  assert.throws(() => storage.makeDirectory('/a/new'), { errno: 'EROFS' });
+  assert.throws(() => storage.lock('/a', '.lock'), { errno: 'EROFS' });
+  assert.ok(storage.makeDirectory('/b'));
+});
