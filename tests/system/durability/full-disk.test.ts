@@ -31,7 +31,7 @@ import { connectTo, type Distribution, scratchDirectory, startBroker } from '../
 import { ConnectionClosed, type RawClient } from '../../harness/raw-client/raw-client.ts';
 import { brokerUnderTest } from './broker-under-test.ts';
 import { PartitionLedger, type SentBatch } from './ledger.ts';
-import { isAlive, smallDisk, wrapped } from './limits.ts';
+import { isAlive, mountReadOnly, smallDisk, wrapped } from './limits.ts';
 import { createTopics } from './topics.ts';
 import { verifyPartition } from './verify.ts';
 
@@ -200,6 +200,25 @@ test('exits when its only disk is full', async (t) => {
     'the log does not say which directory failed',
   );
   await restartAndVerify(t, distribution, dataDir, dataDir, ledger);
+});
+
+test('takes each read-only log directory offline, and exits after the last', async (t) => {
+  const dataDir = await scratchDirectory(t);
+  const properties = {
+    'log.dirs': `${dataDir}/a,${dataDir}/b`,
+    'metadata.log.dir': `${dataDir}/metadata`,
+    'replica.high.watermark.checkpoint.interval.ms': '200',
+  };
+  const broker = await startBroker(t, await brokerUnderTest(), { dataDir, properties });
+  const client = await connectTo(t, broker.port);
+  await createTopics(client, [{ name: 'orders', partitions: 1 }]);
+  await moveTo(client, 'orders', `${dataDir}/a`);
+
+  using first = mountReadOnly(`${dataDir}/a`);
+  if (first === undefined) return t.skip('no permission to mount');
+  await waitForLeader(client, 'orders', -1);
+  using _second = mountReadOnly(`${dataDir}/b`);
+  await until(() => !isAlive(broker.pid), 'a broker without a log directory to exit');
 });
 
 test('fails to start on a log directory without write permission', async (t) => {

@@ -1,7 +1,7 @@
 /**
  * Runs brokers with limited resources or permissions.
  */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -51,6 +51,12 @@ export function smallDisk(megabytes: number): SmallDisk | undefined {
       rmdirSync(directory);
     },
   };
+}
+
+/** Makes a directory read-only, except for files that are open. Returns what undoes that, if this user may mount. */
+export function mountReadOnly(directory: string): Disposable | undefined {
+  if (spawnSync('mount', ['--bind', '-o', 'ro', directory, directory]).status !== 0) return undefined;
+  return { [Symbol.dispose]: () => spawnSync('umount', ['-l', directory]) };
 }
 
 /** True if the process is running. */

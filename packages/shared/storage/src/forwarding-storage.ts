@@ -1,4 +1,4 @@
-import type { DirectoryEntry, FileStatus, Storage } from './ports.ts';
+import type { DirectoryEntry, FileStatus, ReleaseLock, Storage } from './ports.ts';
 
 /**
  * The base class of simulated storages that wrap other storages. It forwards each synchronous call to the storage that
@@ -43,7 +43,7 @@ export abstract class ForwardingStorage {
     return this.storageFor(path).space(path);
   }
 
-  lock(directory: string, name: string): (() => void) | null {
+  lock(directory: string, name: string): ReleaseLock | null {
     return this.storageFor(directory).lock(directory, name);
   }
 }

@@ -77,6 +77,9 @@ export interface WriteBacklog {
   readonly waitedMs: number;
 }
 
+/** Releases a lock and deletes its file. Pass `keepsFile` for a disk that has failed. It never throws. */
+export type ReleaseLock = (options?: { readonly keepsFile: boolean }) => void;
+
 export interface Storage {
   /** True if other threads and processes find the same files at the same paths. */
   readonly isOnDisk?: boolean;
@@ -152,7 +155,7 @@ export interface Storage {
    * Locks a directory for this process, using the lock file `name` inside it. Returns a function that releases the
    * lock, or null if another owner holds it.
    */
-  lock(directory: string, name: string): (() => void) | null;
+  lock(directory: string, name: string): ReleaseLock | null;
   /** Closes all descriptors of files that are not retained. */
   close(): void;
 }

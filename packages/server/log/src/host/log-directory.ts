@@ -12,7 +12,7 @@ import {
   type TopicPartition,
   type Uuid,
 } from '@skarab/base';
-import type { Storage } from '@skarab/storage';
+import type { ReleaseLock, Storage } from '@skarab/storage';
 import { decodeCleanShutdown, encodeCleanShutdown, type PartitionOffset } from '../core/checkpoint-text.ts';
 import {
   CLEAN_SHUTDOWN_FILE,
@@ -78,13 +78,15 @@ export class LogDirectory {
   isLoaded = false;
   readonly #storage: Storage;
   readonly #logger: Logger;
-  #release: (() => void) | null = null;
+  readonly #isOnline: () => boolean;
+  #release: ReleaseLock | null = null;
 
   /** `logs` returns the logs in this directory, or null once the directory has failed. */
   constructor(path: string, storage: Storage, logger: Logger, logs: () => Iterable<PartitionLog> | null) {
     this.path = path;
     this.#storage = storage;
     this.#logger = logger;
+    this.#isOnline = () => logs() !== null;
     const checkpoint = (name: string, offsetOf: (log: PartitionLog) => number | null): OffsetCheckpoint =>
       new OffsetCheckpoint(storage, `${path}/${name}`, () => {
         const known = logs();
@@ -210,9 +212,9 @@ export class LogDirectory {
     await Promise.all([this.recoveryPoints.write(), this.logStartOffsets.write(), this.highWatermarks.write()]);
   }
 
-  /** Releases the lock. */
+  /** Releases the lock. It writes nothing to a directory that has failed, whose disk may hang. */
   release(): void {
-    this.#release?.();
+    this.#release?.({ keepsFile: !this.#isOnline() });
     this.#release = null;
   }
 

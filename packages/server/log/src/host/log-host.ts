@@ -134,6 +134,7 @@ export class LogHost implements LogEnvironment {
   }
 
   remove(paths: readonly string[], logDir: string): void {
+    if (!this.isOnline(logDir)) return;
     Promise.all(paths.map((path) => this.storage.remove(path))).catch((error: unknown) => {
       if (!(error instanceof StorageError)) throw error;
       this.onStorageError(logDir, error);
@@ -180,9 +181,20 @@ export class LogHost implements LogEnvironment {
       { logDir, path: error.path, errno: error.errno, error: error.message },
       'log directory failed, taking it offline',
     );
-    this.clock.soon(() => {
-      for (const listener of this.#failureListeners) listener(logDir, error);
-    });
+    this.clock.soon(() => this.#notifyOfFailure(logDir, error));
+  }
+
+  /** Calls every listener, even after one has thrown. Otherwise the node could stay ready without its disk. */
+  #notifyOfFailure(logDir: string, error: StorageError): void {
+    const faults: unknown[] = [];
+    for (const listener of this.#failureListeners) {
+      try {
+        listener(logDir, error);
+      } catch (fault) {
+        faults.push(fault);
+      }
+    }
+    if (faults.length > 0) throw faults[0];
   }
 
   /** The error messages of the offline log directories. */

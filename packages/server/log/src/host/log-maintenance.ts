@@ -181,7 +181,8 @@ export class LogMaintenance {
 
   async #writeCheckpoint(logDir: string, checkpoint: OffsetCheckpoint): Promise<void> {
     try {
-      await checkpoint.write();
+      // Write even an unchanged checkpoint, as Kafka does. This is how an idle node notices that a disk has failed.
+      await checkpoint.rewrite();
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
       this.#owner.onStorageError(logDir, error);

@@ -43,10 +43,8 @@ export class LogManager implements MaintenanceOwner {
     const { onLogDirFailure: onFailure, ...hostOptions } = options;
     this.#options = options;
     this.host = new LogHost(hostOptions);
-    this.host.onLogDirFailure((logDir, error) => {
-      this.#abandonLogsIn(logDir);
-      onFailure?.(logDir, error);
-    });
+    this.host.onLogDirFailure((logDir) => this.#abandonLogsIn(logDir));
+    if (onFailure !== undefined) this.host.onLogDirFailure(onFailure);
 
     this.host.onTruncated = (log, oldRecoveryPoint) => {
       const directory = this.directories.get(log.logDir);
@@ -374,7 +372,12 @@ export class LogManager implements MaintenanceOwner {
 
   #abandonLogsIn(logDir: string): void {
     for (const log of this.logsIn(logDir)) {
-      log.abandon();
+      try {
+        log.abandon();
+      } catch (error) {
+        // Even closing a file can fail on such a disk.
+        if (!(error instanceof StorageError)) throw error;
+      }
       if (log.isFuture) this.moves.forget(log);
       else this.#current.delete(log.name);
     }

@@ -41,6 +41,12 @@ export class OffsetCheckpoint {
     return this.#writing;
   }
 
+  /** Like `write`, but also if the entries have not changed. */
+  rewrite(): Promise<void> {
+    this.#written = null;
+    return this.write();
+  }
+
   async #run(): Promise<void> {
     this.#isWriting = true;
     try {

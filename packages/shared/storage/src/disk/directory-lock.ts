@@ -11,7 +11,8 @@
 import { closeSync, openSync, readFileSync, realpathSync, unlinkSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadLibc } from '@skarab/base';
-import { isMissing, onDisk } from './storage-errors.ts';
+import type { ReleaseLock } from '../ports.ts';
+import { onDisk } from './storage-errors.ts';
 
 const F_TLOCK = 2;
 
@@ -24,7 +25,7 @@ let lockRange: LockRange | null | undefined;
  * Locks `directory`, using the lock file `name` inside it. Returns a function that releases the lock, or null if
  * another owner holds it.
  */
-export function lockDirectory(directory: string, name: string): (() => void) | null {
+export function lockDirectory(directory: string, name: string): ReleaseLock | null {
   const path = join(
     onDisk('lock', directory, () => realpathSync(directory)),
     name,
@@ -35,16 +36,19 @@ export function lockDirectory(directory: string, name: string): (() => void) | n
   if (fd === null) return null;
   heldHere.add(path);
 
-  return () => {
+  return (options) => {
     if (!heldHere.delete(path)) return;
-    try {
-      unlinkSync(path);
-    } catch (error) {
-      if (!isMissing(error)) throw error;
-    } finally {
-      closeSync(fd);
-    }
+    if (options?.keepsFile !== true) attempt(() => unlinkSync(path));
+    attempt(() => closeSync(fd));
   };
+}
+
+function attempt(release: () => void): void {
+  try {
+    release();
+  } catch {
+    // The lock ends with the process at the latest, and its file alone excludes no other owner.
+  }
 }
 
 function takeFile(path: string): number | null {

@@ -26,7 +26,7 @@ import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { realTimers } from '@skarab/base';
 import { parentOf } from '../paths.ts';
-import type { DirectoryEntry, FileStatus, Storage, StorageFile } from '../ports.ts';
+import type { DirectoryEntry, FileStatus, ReleaseLock, Storage, StorageFile } from '../ports.ts';
 import { cpuWaitMs } from './cpu-wait.ts';
 import { DescriptorCache } from './descriptor-cache.ts';
 import { lockDirectory } from './directory-lock.ts';
@@ -189,7 +189,7 @@ export class DiskStorage implements Storage {
     return realTimers.now() - uptime() * 1000;
   }
 
-  lock(directory: string, name: string): (() => void) | null {
+  lock(directory: string, name: string): ReleaseLock | null {
     return lockDirectory(directory, name);
   }
 

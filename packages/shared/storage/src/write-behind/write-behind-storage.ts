@@ -15,7 +15,7 @@
  */
 import { assert, type Clock } from '@skarab/base';
 import { isWithin, parentOf } from '../paths.ts';
-import type { DirectoryEntry, FileStatus, Storage, StorageFile, WriteBacklog } from '../ports.ts';
+import type { DirectoryEntry, FileStatus, ReleaseLock, Storage, StorageFile, WriteBacklog } from '../ports.ts';
 import type { ChangeWriter } from './change.ts';
 import { DirectoryQueue } from './directory-queue.ts';
 import { WriteBehindDirectory } from './write-behind-directory.ts';
@@ -140,7 +140,7 @@ export class WriteBehindStorage implements Storage {
     return this.#disk.upSinceMs();
   }
 
-  lock(directory: string, name: string): (() => void) | null {
+  lock(directory: string, name: string): ReleaseLock | null {
     return this.#disk.lock(directory, name);
   }
 
