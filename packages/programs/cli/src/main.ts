@@ -21,8 +21,7 @@ import { loadStartNode } from './node/load-on-demand.ts';
 
 enablePrivateCompileCache();
 process.on('uncaughtException', (error) => {
-  // Leave the error to the node's own listener (uncaught-errors.ts) if there is one. A running node usually survives
-  // the error.
+  // Leave the error to the listener of a node or a service (uncaught-errors.ts) if there is one.
   if (process.listenerCount('uncaughtException') > 1) return;
   reportFault(error, process.stderr);
   process.exit(1);

@@ -42,6 +42,13 @@ async function connect(t: TestContext, handler: FrameHandler, protocol: Secured 
   return isSecure ? openSecureSocket(listener, { ca: ca.cert }) : openSocket(listener);
 }
 
+test('an exception of the handler closes only its connection', async (t) => {
+  const handler = new Handler();
+  handler.handle = () => assert.fail('a bug in the dispatcher');
+  (await connect(t, handler, 'TCP')).write(requestOf(1));
+  await handler.closed.promise;
+});
+
 for (const protocol of ['TCP', ...SECURED] as const) {
   test(`handles the requests that wait behind a slow one after the client has closed, over ${protocol}`, async (t) => {
     const handler = new Handler();

@@ -89,7 +89,7 @@ export class Thread<Sent, Received> implements ThreadLoad {
  * `onMessage`.
  *
  * An error in `onMessage` or a broken invariant ends the thread. Any other uncaught error is rethrown in the main
- * thread, which handles it like its own uncaught errors and keeps running.
+ * thread, which handles it like its own uncaught errors.
  */
 export function mailboxOfThread<Sent, Received>(onMessage: Receiver<Received>): Mailbox<Sent> {
   const { parentPort, workerData } = process.getBuiltinModule('node:worker_threads');

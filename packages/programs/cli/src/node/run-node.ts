@@ -49,7 +49,7 @@ export async function runNode(options: RunNodeOptions): Promise<number> {
   for (const name of config.unknownNames) log.warn({ name }, `${ident} ${name} is not a known configuration`);
   service?.starting();
   using _slowPaths = logSlowPaths(log);
-  using faults = handleUncaughtErrors(log);
+  using faults = handleUncaughtErrors(log, 'node');
   const failed = faults.fatal.then((fault) => Promise.reject(fault));
   failed.catch(() => {});
 

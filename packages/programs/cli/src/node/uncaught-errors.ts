@@ -1,13 +1,11 @@
 /**
  * Handles errors that reach the process uncaught.
  *
- * Such an error is a bug that affects one request, connection or task. So it is logged, and the node keeps running. The
- * JVM behaves similarly: an uncaught exception ends a thread, not the server.
+ * A node exits. Requests and periodic tasks catch their own errors, so an uncaught one has interrupted a change of
+ * state that all partitions share. The node could stay ready and serve nothing, whereas a restart takes seconds.
  *
- * Two kinds of error are fatal:
- *
- * - A broken invariant, because it may have corrupted other state.
- * - A failed write to standard output, because nothing can be logged afterwards.
+ * A service logs the error and keeps running, because the error usually comes from one connector or its libraries. It
+ * exits only for a broken invariant, or if it can no longer write to standard output.
  */
 import { AssertionError, type Logger, stackOf } from '@skarab/base';
 
@@ -18,11 +16,14 @@ export interface UncaughtErrorHandler extends Disposable {
 }
 
 /** Starts to handle the uncaught errors and unhandled rejections of this process. */
-export function handleUncaughtErrors(logger: Logger): UncaughtErrorHandler {
+export function handleUncaughtErrors(logger: Logger, kind: 'node' | 'service'): UncaughtErrorHandler {
   const { promise, resolve } = Promise.withResolvers<unknown>();
   const onFault = (fault: unknown): void => {
-    if (fault instanceof AssertionError || isStdoutError(fault)) resolve(fault);
-    else logger.error({ error: stackOf(fault) }, 'Uncaught error; the process keeps running.');
+    const isFatal = kind === 'node' || fault instanceof AssertionError || isStdoutError(fault);
+    // The test harness looks for the start of this message.
+    if (!isStdoutError(fault))
+      logger.error({ error: stackOf(fault) }, `Uncaught error; the process ${isFatal ? 'exits' : 'keeps running'}.`);
+    if (isFatal) resolve(fault);
   };
   process.on('uncaughtException', onFault).on('unhandledRejection', onFault);
   return {

@@ -21,7 +21,7 @@ export async function serve(
 ): Promise<number> {
   const manager = ServiceManager.of(env);
   using _slowPaths = logSlowPaths(logger);
-  using faults = handleUncaughtErrors(logger);
+  using faults = handleUncaughtErrors(logger, 'service');
   const fatal = faults.fatal.then((fault) => Promise.reject(fault));
   fatal.catch(() => {});
 

@@ -7,7 +7,7 @@
  */
 
 import type { Buffer } from 'node:buffer';
-import { type Clock, type Logger, realTimers } from '@skarab/base';
+import { type Clock, type Logger, realTimers, stackOf } from '@skarab/base';
 import { FrameAssembler, type FrameError } from '@skarab/protocol';
 import { ANONYMOUS, type Principal, type SaslAuthenticator } from '@skarab/security';
 import type { FramePool } from '../core/frame-pool.ts';
@@ -290,7 +290,7 @@ export class ServerConnection implements PeerConnection {
     const bytes = request.frame.length;
     budget.onStarted(1);
     this.#isAppending = request.overlaps;
-    handler.handle(this, request.frame, (response) => {
+    const respond = (response: ResponseChunks | null): void => {
       if (this.#closed) {
         if (response !== null) this.#writer.write(response);
         return;
@@ -302,7 +302,15 @@ export class ServerConnection implements PeerConnection {
       // Overlapping requests often complete together. Waiting for them lets one write send all their responses.
       if (this.#requests.running > 1) realTimers.queueMicrotask(this.#pumpLater);
       else this.#pump();
-    });
+    };
+
+    try {
+      handler.handle(this, request.frame, respond);
+    } catch (error) {
+      // An uncaught error would end the node, which no client must be able to do.
+      this.#settings.logger.error({ connection: this.id, error: stackOf(error) }, 'handler failed');
+      this.close();
+    }
   }
 
   #sendFinished(): boolean {

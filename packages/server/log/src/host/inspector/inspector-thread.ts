@@ -1,5 +1,5 @@
 /** The entry point of an inspector thread: validates copies of batches exactly as the main thread would. */
-import { realTimers, stackOf, systemClock } from '@skarab/base';
+import { realTimers, systemClock } from '@skarab/base';
 import { ExpansionAllowance, type ValidatedBatch, type ValidationFailure, validateAtOnce } from '@skarab/records';
 import { mailboxOfThread } from '@skarab/threads';
 import type { InspectionRequest, InspectionResponse } from './messages.ts';
@@ -30,12 +30,8 @@ function validate(bytes: Uint8Array, rules: InspectionRequest): ValidatedBatch |
   try {
     const result = validateAtOnce(bytes, rules, allowance);
     return result?.ok === true && result.bytes.length > MAX_GROWTH * bytes.length ? null : result;
-  } catch (error) {
-    // Also throw the error asynchronously, so that the main thread logs it. Otherwise the error could go unnoticed,
-    // because it may not happen again when the main thread validates the batch.
-    realTimers.queueMicrotask(() => {
-      throw new Error(`cannot validate a batch in a thread: ${stackOf(error)}`);
-    });
+  } catch {
+    // The main thread validates the batch again. There, the error is logged, and fails only its request.
     return null;
   }
 }

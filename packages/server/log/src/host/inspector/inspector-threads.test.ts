@@ -117,12 +117,8 @@ test('does not copy a batch of many megabytes to a thread', () => {
   assert.equal(inspector.inspectAhead(logWith({}), batchOf('lz4', 3_000_000)), undefined);
 });
 
-test('leaves a batch to the main thread if its validation throws, which then fails only its request', async (t) => {
-  const uncaught = Promise.withResolvers<Error>();
-  process.setUncaughtExceptionCaptureCallback((error) => uncaught.resolve(error as Error));
-  t.after(() => process.setUncaughtExceptionCaptureCallback(null));
+test('leaves a batch to the main thread if its validation throws, which then fails only its request', async () => {
   const log = logWith({ compressionType: 'gzip', compressionLevel: 99 });
   assert.equal(await inspector.inspectAhead(log, batchOf('lz4', 5000)), null);
   assert.throws(() => log.appendAsLeader(batchOf('lz4', 5000), { leaderEpoch: 0 }), /gzip has no level 99/);
-  assert.match((await uncaught.promise).message, /^cannot validate a batch in a thread: .*gzip has no level 99/);
 });
