@@ -47,6 +47,8 @@ The column *Update* says how a configuration can be changed. **cluster-wide**: a
 
 A configuration with *no effect* is accepted, so that existing files work; the broker logs a warning if its value is not the default. An *unsupported* one can only have
 its default value.
+
+Skarab adds the read-only configuration [\`log.quarantine.retention.ms\`](data-safety.md#quarantined-records).
 `;
 
 const dynamicOnly = `### Only dynamic

@@ -11,6 +11,7 @@ export type { ClosedSegment } from './core/log-tier.ts';
 export { decodeMetaProperties, encodeMetaProperties, type MetaProperties } from './core/meta-properties.ts';
 export { PartitionLog } from './core/partition-log.ts';
 export { decodeSnapshot, encodeSnapshot } from './core/producer-snapshot.ts';
+export type { QuarantineEntry } from './core/quarantine-catalog.ts';
 export type {
   AppendOptions,
   AppendResult,

@@ -261,7 +261,7 @@ describe('recovery', () => {
         valuesOf(kept),
         rising(2, 8).map((offset) => `${offset}:${offset}`),
       );
-      assert.equal(fixture.host.quarantined.size, 1);
+      assert.equal(fixture.host.quarantine.list('/data').length, 1);
     });
   }
 

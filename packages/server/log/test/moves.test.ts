@@ -395,7 +395,7 @@ class RandomMoves extends Host {
     const durableEnd = this.config.flushMessages === 1 ? this.#acknowledgedEnd : syncedEnd;
     this.storage.crash();
     await this.open();
-    this.#quarantined = this.manager.quarantined();
+    this.#quarantined = this.manager.quarantined().map(({ logDir, name }) => `${logDir}/${name}`);
     assert.ok(
       this.log.logEndOffset >= durableEnd,
       `${durableEnd} records were synced, ${this.log.logEndOffset} are left`,

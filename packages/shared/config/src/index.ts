@@ -1,10 +1,10 @@
 export { allowedProviders } from './allowed-providers.ts';
 export { BrokerConfig } from './broker/broker-config.ts';
 export { describeBroker, describeClusterDefaults } from './broker/describe-broker.ts';
+export { readDiskSettings } from './broker/disk-settings.ts';
 export { DynamicBrokerConfig } from './broker/dynamic-broker-config.ts';
 export type { Endpoint, SecurityProtocol } from './broker/endpoint.ts';
 export { inertGroupReason, inertReason } from './broker/inert-broker-configs.ts';
-
 export type { OpaAuthorizerSettings } from './broker/opa-authorizer-settings.ts';
 export { isBrokerConfig, otherBrokerConfigs } from './broker/parsed-broker-config.ts';
 export { refusedReason } from './broker/refused-broker-configs.ts';
@@ -36,7 +36,6 @@ export {
 } from './config-variables.ts';
 export { ConfigSource, type DescribedConfig, type DescribeOptions } from './described-config.ts';
 export type { BrokerConfigValues } from './generated/broker-configs.ts';
-
 export { describeGroup } from './group/describe-group.ts';
 export { type GroupConfig, resolveGroupConfig } from './group/group-config.ts';
 export { validateGroupConfigs } from './group/validate-group.ts';

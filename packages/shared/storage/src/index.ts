@@ -1,4 +1,5 @@
 export { DiskStorage } from './disk/disk-storage.ts';
+export { isOutOfSpace } from './disk/storage-errors.ts';
 export { FileSlice } from './file-slice.ts';
 export { ForwardingStorage } from './forwarding-storage.ts';
 export { MemoryStorage } from './memory/memory-storage.ts';

@@ -1,5 +1,5 @@
 /** Derives the log settings from the broker configuration. */
-import type { BrokerConfig } from '@skarab/config';
+import { type BrokerConfig, readDiskSettings } from '@skarab/config';
 import type { LogSettings, MaintenanceIntervals } from '@skarab/log';
 
 /** Durations and limits of at least this value mean "never". */
@@ -11,6 +11,7 @@ export function buildLogSettings(broker: BrokerConfig): LogSettings {
     producerIdExpirationMs: broker.get('producer.id.expiration.ms'),
     transactionMaxTimeoutMs: broker.get('transaction.max.timeout.ms'),
     transactionPartitionVerificationEnable: broker.get('transaction.partition.verification.enable'),
+    ...readDiskSettings(broker.originals),
   };
 }
 

@@ -83,7 +83,7 @@ export function deleteFilesLater(state: LogState, segment: LogSegment): void {
   if (!segment.isInTransition) segment.renameFiles('', DELETED_SUFFIX);
   state.isDirectoryDirty = true;
   state.removedSegments.add(segment);
-  state.environment.later(state.config.fileDeleteDelayMs, () => {
+  state.environment.deleteLater(state.logDir, state.config.fileDeleteDelayMs, () => {
     if (!state.removedSegments.delete(segment)) return;
     segment.closeFiles();
     state.environment.remove(
@@ -102,7 +102,7 @@ export function deleteSnapshotsLater(state: LogState, segments: readonly LogSegm
 export function deleteSnapshotLater(state: LogState, offset: number): void {
   const path = state.snapshots.markDeleted(offset);
   if (path === null) return;
-  state.environment.later(state.config.fileDeleteDelayMs, () => {
+  state.environment.deleteLater(state.logDir, state.config.fileDeleteDelayMs, () => {
     // Build the path only when the delay has passed, because the partition directory may have been renamed meanwhile.
     state.environment.remove([`${state.directory}${path.slice(path.lastIndexOf('/'))}`], state.logDir);
   });

@@ -24,7 +24,6 @@ interface LoadedDirectory {
   readonly logs: readonly PartitionLog[];
   /** The directories of deleted logs. They still have to be removed from disk. */
   readonly deleted: readonly string[];
-  readonly quarantined: readonly string[];
 }
 
 /** The topic of KRaft's metadata log, which is loaded separately. */
@@ -104,7 +103,7 @@ export async function loadDirectory(
   options.onProgress?.({ logDir: directory.path, logsLoaded: logs.length, logCount: toLoad.length, segmentsLeft: 0 });
   await directory.markOpened(host.clock.nowMs());
   directory.isLoaded = true;
-  return { logs, deleted: pathsIn(directories, 'delete'), quarantined: pathsIn(directories, 'stray') };
+  return { logs, deleted: pathsIn(directories, 'delete') };
 }
 
 function pathsIn(directories: readonly PartitionDirectory[], wanted: DirectoryState): string[] {
@@ -122,7 +121,7 @@ function partitionDirectoriesIn(host: LogHost, directory: LogDirectory): Partiti
         { directory: `${directory.path}/${name}` },
         'ignoring directory that is not in the form of topic-partition',
       );
-    } else if (parsed.topic !== METADATA_TOPIC || parsed.state === 'stray') {
+    } else if (parsed.topic !== METADATA_TOPIC) {
       directories.push({ path: `${directory.path}/${name}`, ...parsed });
     }
   }

@@ -5,7 +5,9 @@
  */
 import {
   type Clock,
+  getOrInsert,
   type Logger,
+  mapSliced,
   memoryShare,
   type Random,
   StorageError,
@@ -14,8 +16,10 @@ import {
 } from '@skarab/base';
 import { ExpansionAllowance } from '@skarab/records';
 import type { Storage } from '@skarab/storage';
+import { DiskSpace } from '../core/disk-space.ts';
 import { defaultLogSettings, type LogEnvironment, type LogSettings } from '../core/log-environment.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
+import { QuarantineCatalog } from '../core/quarantine-catalog.ts';
 import { RECENT_WRITES_BYTES, RecentWrites } from '../core/recent-writes.ts';
 import type { Steps } from '../core/steps.ts';
 import { DEFAULT_TAIL_CACHE_BYTES, TailCache } from '../core/tail-cache.ts';
@@ -56,10 +60,12 @@ export class LogHost implements LogEnvironment {
   listener: LogListener;
   /** Called after a truncation: checkpointed offsets may now be too high. */
   onTruncated: (log: PartitionLog, oldRecoveryPoint: number) => void = () => {};
-  /**
-   * The directories into which records were quarantined. An operator may have deleted some of these directories since.
-   */
-  readonly quarantined = new Set<string>();
+  readonly quarantine: QuarantineCatalog = new QuarantineCatalog(this);
+  readonly #spaces = new Map<string, DiskSpace>();
+  /** The actions of `deleteLater` that have not run yet, each with its log directory. */
+  readonly #deletions = new Map<() => void, string>();
+  /** The calls of `remove` that have not finished yet, each with its log directory. */
+  readonly #removals = new Map<Promise<unknown>, string>();
   readonly #flusher: LogFlusher;
   readonly #epochs: EpochCheckpoints;
   readonly #offline = new Map<string, StorageError>();
@@ -135,22 +141,36 @@ export class LogHost implements LogEnvironment {
 
   remove(paths: readonly string[], logDir: string): void {
     if (!this.isOnline(logDir)) return;
-    Promise.all(paths.map((path) => this.storage.remove(path))).catch((error: unknown) => {
-      if (!(error instanceof StorageError)) throw error;
-      this.onStorageError(logDir, error);
-    });
+    const removal: Promise<unknown> = Promise.all(paths.map((path) => this.storage.remove(path)))
+      .catch((error: unknown) => {
+        if (!(error instanceof StorageError)) throw error;
+        this.onStorageError(logDir, error);
+      })
+      .finally(() => this.#removals.delete(removal));
+    this.#removals.set(removal, logDir);
+  }
+
+  deleteLater(logDir: string, delayMs: number, action: () => void): void {
+    this.#deletions.set(action, logDir);
+    this.later(delayMs, () => this.#runDeletion(action));
+  }
+
+  /** Runs the pending deletions of a log directory now, and resolves once the files are gone. */
+  async deleteNow(logDir: string): Promise<void> {
+    await mapSliced(this.clock, keysWith(this.#deletions, logDir), (action) => this.#runDeletion(action));
+    await Promise.all(keysWith(this.#removals, logDir));
+  }
+
+  #runDeletion(action: () => void): void {
+    if (this.#deletions.delete(action)) action();
   }
 
   run(steps: Steps<void>, onDone: (error: unknown) => void): void {
     runSteps(steps).then(() => onDone(null), onDone);
   }
 
-  onQuarantined(log: string, directory: string, reason: string): void {
-    this.quarantined.add(directory);
-    this.logger.warn(
-      { log, directory },
-      `quarantined records because ${reason}; inspect the directory, then delete it`,
-    );
+  spaceOf(logDir: string): DiskSpace {
+    return this.#spaces.get(logDir) ?? getOrInsert(this.#spaces, logDir, () => new DiskSpace(logDir, this));
   }
 
   later(delayMs: number, action: () => void): void {
@@ -205,4 +225,8 @@ export class LogHost implements LogEnvironment {
   isOnline(logDir: string): boolean {
     return !this.#offline.has(logDir);
   }
+}
+
+function keysWith<Key>(logDirs: ReadonlyMap<Key, string>, logDir: string): Key[] {
+  return [...logDirs.keys()].filter((key) => logDirs.get(key) === logDir);
 }

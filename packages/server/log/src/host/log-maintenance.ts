@@ -90,10 +90,10 @@ export class LogMaintenance {
   }
 
   /** Applies retention to all logs, except those whose retention the cleaner applies. */
-  deleteOldSegments(): Promise<void> {
+  deleteOldSegments(logs = this.#owner.logs()): Promise<void> {
     return this.#forEachLog((log) => {
       if (!this.#owner.isLeftToCleaner(log)) log.deleteOldSegments();
-    });
+    }, logs);
   }
 
   removeExpiredProducers(): Promise<void> {

@@ -11,10 +11,11 @@
  */
 import { CorruptDataError, mapSliced, StorageError, type TopicPartition, type Uuid } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
-import { parentOf, type Storage } from '@skarab/storage';
+import type { Storage } from '@skarab/storage';
 import { defaultCleanerSettings } from '../core/cleaner/cleaner-settings.ts';
 import { logDirectoryName } from '../core/file-names.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
+import type { QuarantineEntry } from '../core/quarantine-catalog.ts';
 import { LogCleaner } from './cleaner/log-cleaner.ts';
 import { loadDirectory } from './load-directory.ts';
 import { LogDirectories } from './log-directories.ts';
@@ -26,6 +27,7 @@ import { LogMoves } from './log-moves.ts';
 import { LogTable } from './log-table.ts';
 import { closePartitionLog } from './open-log.ts';
 import { PartitionDirectories } from './partition-directories.ts';
+import { SpaceMonitor } from './space-monitor.ts';
 
 export class LogManager implements MaintenanceOwner {
   readonly host: LogHost;
@@ -37,6 +39,7 @@ export class LogManager implements MaintenanceOwner {
   readonly #future = new LogTable();
   readonly #partitionDirectories: PartitionDirectories;
   #maintenance: LogMaintenance | null = null;
+  #monitors: SpaceMonitor[] = [];
   #cleaner: LogCleaner | null = null;
 
   private constructor(options: LogManagerOptions) {
@@ -115,7 +118,15 @@ export class LogManager implements MaintenanceOwner {
    * their topics.
    */
   start(): void {
-    this.#maintenance = new LogMaintenance(this, { ...defaultMaintenanceIntervals, ...this.#options.intervals });
+    const maintenance = new LogMaintenance(this, { ...defaultMaintenanceIntervals, ...this.#options.intervals });
+    this.#maintenance = maintenance;
+    this.#monitors = this.onlineDirectories().map(
+      (logDir) =>
+        new SpaceMonitor(this.host, logDir, {
+          sizeInBytes: () => this.logsIn(logDir).reduce((sum, { size }) => sum + size, 0),
+          applyRetention: () => maintenance.deleteOldSegments(this.logsIn(logDir)),
+        }),
+    );
     this.#cleaner?.start();
   }
 
@@ -220,15 +231,20 @@ export class LogManager implements MaintenanceOwner {
     this.#partitionDirectories.quarantine(log, 'the metadata has no such replica on this broker');
   }
 
+  /** Returns the quarantined records of the online log directories, oldest first within each. */
+  quarantined(): QuarantineEntry[] {
+    return this.onlineDirectories().flatMap((logDir) => this.host.quarantine.list(logDir));
+  }
+
   /**
-   * Returns the directories with quarantined records in the online log directories.
+   * Deletes an entry of `quarantined`. Resolves with false if there is no such entry, so a client may supply the names.
    *
    * @throws StorageError
    */
-  quarantined(): string[] {
-    return [...this.host.quarantined].filter(
-      (path) => this.isOnline(parentOf(path)) && this.storage.status(path) !== null,
-    );
+  async removeQuarantined({ logDir, name }: Pick<QuarantineEntry, 'logDir' | 'name'>): Promise<boolean> {
+    const entry = this.quarantined().find((each) => each.logDir === logDir && each.name === name);
+    if (entry !== undefined) await this.host.quarantine.remove(entry, 'an operator has requested it');
+    return entry !== undefined;
   }
 
   onlineDirectories(): string[] {
@@ -284,6 +300,7 @@ export class LogManager implements MaintenanceOwner {
    */
   async close(brokerEpoch = -1): Promise<void> {
     this.#maintenance?.stop();
+    for (const monitor of this.#monitors) monitor.stop();
     await this.#cleaner?.stop();
     this.host.writer.flushStaged();
     await Promise.all(this.onlineLogDirectories().map((directory) => this.#closeDirectory(directory, brokerEpoch)));
@@ -326,6 +343,7 @@ export class LogManager implements MaintenanceOwner {
    */
   async #loadDirectory(directory: LogDirectory): Promise<PartitionLog[]> {
     const { configFor, isStray, onProgress } = this.#options;
+    await this.host.quarantine.load(directory.path);
     const found = await loadDirectory(this.host, directory, { configFor, onProgress });
     const strays = new Set(found.logs.filter((log) => isStray?.(log) === true));
     const duplicates: PartitionLog[] = [];
@@ -340,16 +358,6 @@ export class LogManager implements MaintenanceOwner {
     // be registered first.
     for (const log of strays) this.setAsideStray(log);
     directory.forgetClosed(new Set(Array.from(strays, ({ name }) => name)));
-    for (const path of found.quarantined) this.host.quarantined.add(path);
-
-    if (found.quarantined.length > 0) {
-      const fields = { logDir: directory.path, count: found.quarantined.length };
-      this.logger.warn(
-        fields,
-        'a log directory has quarantined records; inspect its *-stray directories, then delete them',
-      );
-    }
-
     for (const path of found.deleted) this.#partitionDirectories.removeLater(path, directory.path);
     return duplicates;
   }

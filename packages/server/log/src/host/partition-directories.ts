@@ -107,7 +107,7 @@ export class PartitionDirectories {
   }
 
   /**
-   * Closes a log and renames its directory, so that it is neither served nor deleted.
+   * Closes a log and renames its directory, so that it is kept but not served.
    *
    * @throws StorageError
    */
@@ -115,7 +115,7 @@ export class PartitionDirectories {
     this.rename(log, this.transientName(log.topicPartition, 'stray'));
     log.abandon();
     this.forget(log);
-    this.#deps.host.onQuarantined(log.name, log.directory, reason);
+    this.#deps.host.quarantine.add(log.directory, reason);
   }
 
   /** Rewrites the checkpoints without this log. The caller must already have unregistered the log. */
@@ -137,7 +137,9 @@ export class PartitionDirectories {
   /** Deletes a partition directory after `log.segment.delete.delay.ms`. The delay lets running reads finish. */
   removeLater(directory: string, logDir: string): void {
     const { host, options } = this.#deps;
-    host.later(options.fileDeleteDelayMs?.() ?? FILE_DELETE_DELAY_MS, () => host.remove([directory], logDir));
+    host.deleteLater(logDir, options.fileDeleteDelayMs?.() ?? FILE_DELETE_DELAY_MS, () =>
+      host.remove([directory], logDir),
+    );
   }
 
   /** Writes the checkpoints of a log directory, which goes offline if that fails. */

@@ -55,6 +55,12 @@ export class ManagerFixture {
     return Buffer.from(this.storage.readFile(path) ?? []).toString();
   }
 
+  /** Advances the clock, and waits for the work that this starts. */
+  async pass(durationMs: number): Promise<void> {
+    this.clock.advance(durationMs);
+    await this.settle();
+  }
+
   async settle(): Promise<void> {
     for (let i = 0; i < 20; i++) {
       this.clock.runSoon();

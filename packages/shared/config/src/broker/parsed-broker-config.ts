@@ -15,6 +15,7 @@ import { parseQuorumBootstrapServers, parseQuorumVoters, type QuorumVoter } from
 import { brokerConfigDef, brokerQuotaConfigDef } from '../resource-defs.ts';
 import { nameWithoutListener } from './broker-synonyms.ts';
 import { parseCsvMap } from './csv-map.ts';
+import { DISK_CONFIGS } from './disk-settings.ts';
 import { ListenerConfig } from './listener-config.ts';
 import { Listeners } from './listeners.ts';
 import {
@@ -211,13 +212,13 @@ function parseValues(originals: ReadonlyMap<string, string>): Map<string, Config
 /** Returns the configuration names that a broker accepts besides those in its ConfigDef. */
 export function otherBrokerConfigs(): string[] {
   const quotas = brokerQuotaConfigDef.keys.map(({ name }) => name);
-  return [...quotas, ...STANDARD_AUTHORIZER_CONFIGS, ...OPA_AUTHORIZER_CONFIGS];
+  return [...quotas, ...STANDARD_AUTHORIZER_CONFIGS, ...OPA_AUTHORIZER_CONFIGS, ...DISK_CONFIGS];
 }
 
 /** Returns whether `name` is a known broker configuration, with or without a listener prefix. */
 export function isBrokerConfig(name: string): boolean {
   if (brokerConfigDef.has(name) || brokerQuotaConfigDef.has(name)) return true;
-  if (STANDARD_AUTHORIZER_CONFIGS.has(name) || OPA_AUTHORIZER_CONFIGS.has(name)) return true;
+  if (STANDARD_AUTHORIZER_CONFIGS.has(name) || OPA_AUTHORIZER_CONFIGS.has(name) || DISK_CONFIGS.has(name)) return true;
   if (name === 'config.providers' || name.startsWith('config.providers.')) return true;
   const ofListener = nameWithoutListener(name) ?? '';
   return brokerConfigDef.has(ofListener) || brokerConfigDef.has(ofListener.replace(/^[^.]*\./, ''));

@@ -5,6 +5,7 @@
  * constructor and validateValues.
  */
 import { isValidHost } from '../host-port.ts';
+import { readDiskSettings } from './disk-settings.ts';
 import type { ParsedBrokerConfig } from './parsed-broker-config.ts';
 import { checkRefusedConfigs } from './refused-broker-configs.ts';
 import { require, ruleError } from './requirement.ts';
@@ -24,6 +25,7 @@ export function checkBrokerConfig(config: ParsedBrokerConfig): void {
   checkConnections(config);
   if (config.get('authorizer.class.name') !== '') config.standardAuthorizer; // throws for an invalid super user
   config.opaAuthorizer; // throws for invalid settings
+  readDiskSettings(config.originals);
 }
 
 function checkProtocols(config: ParsedBrokerConfig): void {

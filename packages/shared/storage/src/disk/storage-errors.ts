@@ -29,3 +29,9 @@ export function onDisk<Result>(action: string, path: string, run: () => Result):
     throw toStorageError(action, path, cause);
   }
 }
+
+/** Returns true if the error means that a disk is full, or that a disk quota is used up. */
+export function isOutOfSpace(error: unknown): boolean {
+  const code = error instanceof StorageError ? error.errno : (error as PlatformError).code;
+  return code === 'ENOSPC' || code === 'EDQUOT';
+}
