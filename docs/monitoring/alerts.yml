@@ -48,6 +48,14 @@ groups:
         annotations:
           summary: "{{ $value }} log directories of {{ $labels.instance }} have failed"
           runbook: docs/monitoring/README.md#kafkalogdirectoryoffline
+      - alert: KafkaDiskRejectsWrites
+        expr: skarab_log_directory_full > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.log_directory }} on {{ $labels.instance }} is full and rejects produce requests"
+          runbook: docs/monitoring/README.md#kafkadiskrejectswrites
       - alert: KafkaDiskFull
         expr: skarab_log_directory_available_bytes / skarab_log_directory_size_bytes < 0.1
         for: 5m

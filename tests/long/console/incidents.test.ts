@@ -114,7 +114,7 @@ const INCIDENTS: Record<string, (stage: Stage, sees: Sees) => Promise<void>> = {
   async 'full-disk'({ disks }, sees) {
     const { directory } = disks[0]!;
     const { bavail, bsize, blocks } = statfsSync(directory);
-    writeFileSync(join(directory, 'ballast'), Buffer.alloc(Math.floor(bavail - 0.03 * blocks) * bsize));
+    writeFileSync(join(directory, 'ballast'), Buffer.alloc(Math.floor(bavail - 0.01 * blocks) * bsize));
     await sees(/^The disk with .* of broker 1 is 9\d% full/);
     rmSync(join(directory, 'ballast'));
   },

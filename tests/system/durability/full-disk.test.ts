@@ -1,245 +1,155 @@
-/**
- * Full disks, files that reach their maximum size, and directories without write permission.
- *
- * As in Kafka, a log directory that fails goes offline. Its partitions return KAFKA_STORAGE_ERROR and lose their
- * leader, while other partitions keep working. The broker exits only if it was the last directory or contains the
- * metadata. Acknowledged records are readable after a restart.
- */
+/** Real nodes on small file systems, which producers or another program fill. */
+// Needs Linux.
 import assert from 'node:assert/strict';
-import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import {
-  ApiKey,
-  type DescribeLogDirsResponse,
-  ErrorCode,
-  errorName,
-  type MetadataResponse,
-  newAlterReplicaLogDir,
-  newAlterReplicaLogDirsRequest,
-  newAlterReplicaLogDirTopic,
-  newDescribeLogDirsRequest,
-  newMetadataRequest,
-  newMetadataRequestTopic,
-  newPartitionProduceData,
-  newProduceRequest,
-  newTopicProduceData,
-  type ProduceResponse,
-} from '@skarab/protocol';
+import { Kafka } from '@skarab/client';
+import { ApiKey, errorName, newProduceRequest, newTopicProduceData, type ProduceResponse } from '@skarab/protocol';
+import { buildBatch } from '@skarab/records';
+import { ProcessCluster } from '../../harness/cluster/process-cluster.ts';
 import { until } from '../../harness/eventually.ts';
-import { connectTo, type Distribution, scratchDirectory, startBroker } from '../../harness/raw-client/brokers.ts';
-import { ConnectionClosed, type RawClient } from '../../harness/raw-client/raw-client.ts';
-import { brokerUnderTest } from './broker-under-test.ts';
-import { PartitionLedger, type SentBatch } from './ledger.ts';
-import { isAlive, mountReadOnly, smallDisk, wrapped } from './limits.ts';
-import { createTopics } from './topics.ts';
-import { verifyPartition } from './verify.ts';
+import { runProgram } from '../../harness/kafka-jvm/jvm.ts';
+import { connectTo, skarab } from '../../harness/raw-client/brokers.ts';
+import { smallDisk } from './limits.ts';
+import { readPartition } from './verify.ts';
 
-const PRODUCER = { producerId: 7001, producerEpoch: 0 };
-const BATCH_RECORDS = 400;
-const MAX_BATCHES = 500;
+const ORDERS = { topic: 'orders', partition: 0 };
+const NO_MOUNT = 'no permission to mount a small disk';
+const FULL = 'KAFKA_STORAGE_ERROR';
 
-async function send(client: RawClient, ledger: PartitionLedger, batch: SentBatch): Promise<number> {
-  const data = newPartitionProduceData({ index: ledger.partition, records: batch.bytes });
-  const request = newProduceRequest({
-    acks: -1,
-    timeoutMs: 10_000,
-    transactionalId: null,
-    topicData: [newTopicProduceData({ name: ledger.topic, partitionData: [data] })],
-  });
-  const { responses } = await client.call<ProduceResponse>(ApiKey.PRODUCE, 12, request);
-  const result = responses[0]!.partitionResponses[0]!;
-  if (result.errorCode === ErrorCode.NONE) ledger.acknowledge(batch, Number(result.baseOffset));
-  return result.errorCode;
-}
+/** Starts a node on each disk. With `hasWriterThreads`, the metadata log has its own directory on the same disk. */
+async function startOnDisks(t: TestContext, sizes: number[], type: 'tmpfs' | 'ext4', hasWriterThreads = false) {
+  const stack = new AsyncDisposableStack();
+  t.after(() => stack.disposeAsync());
+  const disks = sizes.flatMap((megabytes) => smallDisk(megabytes, type) ?? []);
+  for (const disk of disks) stack.defer(disk.remove);
+  if (disks.length < sizes.length) return undefined;
 
-/** Produces until an error occurs; returns its code, or 'closed' if the connection was closed. */
-async function fillUp(client: RawClient, ledger: PartitionLedger): Promise<number | 'closed'> {
-  for (let i = 0; i < MAX_BATCHES; i++) {
-    try {
-      const errorCode = await send(client, ledger, ledger.nextBatch(BATCH_RECORDS, PRODUCER));
-      if (errorCode !== ErrorCode.NONE) return errorCode;
-    } catch (error) {
-      if (error instanceof ConnectionClosed) return 'closed';
-      throw error;
-    }
-  }
-  throw new Error('the disk never filled up');
-}
-
-/** Checks that all acknowledged records are readable and that the rejected ones can be sent again. */
-async function expectNothingLost(client: RawClient, ledger: PartitionLedger): Promise<void> {
-  await verifyPartition(client, ledger);
-  for (const batch of [...ledger.pending]) assert.equal(errorName(await send(client, ledger, batch)), 'NONE');
-  await verifyPartition(client, ledger);
-  assert.equal(ledger.readBack, ledger.nextSequence);
-}
-
-async function logDirs(client: RawClient): Promise<DescribeLogDirsResponse['results']> {
-  const request = newDescribeLogDirsRequest({ topics: null });
-  return (await client.call<DescribeLogDirsResponse>(ApiKey.DESCRIBE_LOG_DIRS, 4, request)).results;
-}
-
-async function moveTo(client: RawClient, topic: string, path: string): Promise<void> {
-  const topics = [newAlterReplicaLogDirTopic({ name: topic, partitions: [0] })];
-  await client.call(
-    ApiKey.ALTER_REPLICA_LOG_DIRS,
-    2,
-    newAlterReplicaLogDirsRequest({ dirs: [newAlterReplicaLogDir({ path, topics })] }),
-  );
-  await until(async () => {
-    const holders = (await logDirs(client)).filter((dir) => dir.topics.some(({ name }) => name === topic));
-    return holders.length === 1 && holders[0]?.logDir === path;
-  }, `${topic} to move to ${path}`);
-}
-
-/** Waits until the metadata shows this leader for partition 0. */
-async function waitForLeader(client: RawClient, topic: string, leaderId: number): Promise<void> {
-  await until(async () => {
-    const request = newMetadataRequest({ topics: [newMetadataRequestTopic({ name: topic })] });
-    const { topics } = await client.call<MetadataResponse>(ApiKey.METADATA, 12, request);
-    return topics[0]?.partitions[0]?.leaderId === leaderId;
-  }, `the leader of ${topic} to become ${leaderId}`);
-}
-
-async function oneDirectoryOfTwo(
-  t: TestContext,
-  distribution: Distribution,
-  full: string,
-  dataDir: string,
-): Promise<PartitionLedger> {
-  const fine = join(dataDir, 'fine');
-  const properties = { 'log.dirs': `${fine},${full}` };
-  const broker = await startBroker(t, distribution, { dataDir, properties });
-  const client = await connectTo(t, broker.port);
-  await createTopics(client, [
-    { name: 'full', partitions: 1 },
-    { name: 'fine', partitions: 1 },
-  ]);
-  await moveTo(client, 'full', full);
-  await moveTo(client, 'fine', fine);
-  const [onFull, onFine] = [new PartitionLedger('full', 0, 'none'), new PartitionLedger('fine', 0, 'none')];
-
-  const failure = await fillUp(client, onFull);
-  assert.equal(errorName(failure as number), 'KAFKA_STORAGE_ERROR');
-  t.diagnostic(`${onFull.acknowledged} records acknowledged before the disk was full`);
-  await waitForLeader(client, 'full', -1);
-  const again = await send(client, onFull, onFull.nextBatch(1, PRODUCER));
-  assert(again === ErrorCode.KAFKA_STORAGE_ERROR || again === ErrorCode.NOT_LEADER_OR_FOLLOWER, errorName(again));
-
-  const offline = (await logDirs(client)).map(({ logDir, errorCode }) => [logDir, errorName(errorCode)]);
-  assert.deepEqual(
-    offline.sort(),
-    [
-      [fine, 'NONE'],
-      [full, 'KAFKA_STORAGE_ERROR'],
-    ].sort(),
-  );
-
-  for (let i = 0; i < 10; i++)
-    assert.equal(errorName(await send(client, onFine, onFine.nextBatch(5, PRODUCER))), 'NONE');
-  await verifyPartition(client, onFine);
-  assert(isAlive(broker.pid));
-  await broker.stop();
-  return onFull;
-}
-
-async function restartAndVerify(
-  t: TestContext,
-  distribution: Distribution,
-  dataDir: string,
-  logDirsValue: string,
-  ledger: PartitionLedger,
-): Promise<void> {
-  const broker = await startBroker(t, distribution, {
-    dataDir,
-    format: false,
-    properties: { 'log.dirs': logDirsValue },
-  });
-  const client = await connectTo(t, broker.port);
-  await expectNothingLost(client, ledger);
-  await broker.stop();
-}
-
-test('keeps serving one log directory when the disk of the other is full', async (t) => {
-  const distribution = await brokerUnderTest();
-  const dataDir = await scratchDirectory(t);
-  const disk = smallDisk(6);
-  if (disk === undefined) return t.skip('no permission to mount a small disk');
-  t.after(() => disk.remove());
-  const ledger = await oneDirectoryOfTwo(t, distribution, disk.directory, dataDir);
-  disk.resize(200);
-  await restartAndVerify(t, distribution, dataDir, `${dataDir}/fine,${disk.directory}`, ledger);
-});
-
-test('keeps serving one log directory when files of the other cannot grow', async (t) => {
-  const distribution = await brokerUnderTest();
-  const dataDir = await scratchDirectory(t);
-  const scripts = await scratchDirectory(t);
-  const full = join(dataDir, 'full');
-  mkdirSync(full);
-  const limited = wrapped(distribution, scripts, 'ulimit -f 2048');
-  const ledger = await oneDirectoryOfTwo(t, limited, full, dataDir);
-  await restartAndVerify(t, distribution, dataDir, `${dataDir}/fine,${full}`, ledger);
-});
-
-test('exits when its only disk is full', async (t) => {
-  const distribution = await brokerUnderTest();
-  const dataDir = await scratchDirectory(t);
-  const scripts = await scratchDirectory(t);
-  const broker = await startBroker(t, wrapped(distribution, scripts, 'ulimit -f 2048'), { dataDir });
-  const client = await connectTo(t, broker.port);
-  await createTopics(client, [{ name: 'full', partitions: 1 }]);
-  const ledger = new PartitionLedger('full', 0, 'none');
-  const failure = await fillUp(client, ledger);
-  assert(failure === 'closed' || failure === ErrorCode.KAFKA_STORAGE_ERROR, String(failure));
-  await until(() => !isAlive(broker.pid), 'a broker without a log directory to exit');
-  assert.match(
-    readFileSync(broker.logFile, 'utf8'),
-    new RegExp(dataDir),
-    'the log does not say which directory failed',
-  );
-  await restartAndVerify(t, distribution, dataDir, dataDir, ledger);
-});
-
-test('takes each read-only log directory offline, and exits after the last', async (t) => {
-  const dataDir = await scratchDirectory(t);
+  const nodes = disks.map(({ directory }, index) => ({
+    id: index + 1,
+    roles: 'broker,controller' as const,
+    distribution: skarab,
+    properties: {
+      'log.dirs': `${directory}/data`,
+      'metadata.log.dir': `${directory}/${hasWriterThreads ? 'm' : 'data'}`,
+    },
+  }));
   const properties = {
-    'log.dirs': `${dataDir}/a,${dataDir}/b`,
-    'metadata.log.dir': `${dataDir}/metadata`,
-    'replica.high.watermark.checkpoint.interval.ms': '200',
+    'replica.lag.time.max.ms': '3600000',
+    'broker.session.timeout.ms': sizes.length > 1 ? '60000' : '9000',
   };
-  const broker = await startBroker(t, await brokerUnderTest(), { dataDir, properties });
-  const client = await connectTo(t, broker.port);
-  await createTopics(client, [{ name: 'orders', partitions: 1 }]);
-  await moveTo(client, 'orders', `${dataDir}/a`);
-
-  using first = mountReadOnly(`${dataDir}/a`);
-  if (first === undefined) return t.skip('no permission to mount');
-  await waitForLeader(client, 'orders', -1);
-  using _second = mountReadOnly(`${dataDir}/b`);
-  await until(() => !isAlive(broker.pid), 'a broker without a log directory to exit');
-});
-
-test('fails to start on a log directory without write permission', async (t) => {
-  const distribution = await brokerUnderTest();
-  const dataDir = await scratchDirectory(t);
-  const scripts = await scratchDirectory(t);
-  const first = await startBroker(t, distribution, { dataDir });
-  await first.stop();
-  chmodSync(scripts, 0o755);
-  chmodSync(dataDir, 0o555);
-
-  const isRoot = process.getuid?.() === 0;
-  const unprivileged = isRoot
-    ? wrapped(distribution, scripts, 'chmod 755 "$(dirname "$1")"', 'exec setpriv --reuid=65534 --clear-groups')
-    : distribution;
-  const message = await startBroker(t, unprivileged, { dataDir, format: false }).then(
-    () => 'it started',
-    (error: Error) => error.message,
+  const cluster = stack.use(await ProcessCluster.start({ nodes, properties }));
+  const kafka = new Kafka({ bootstrapServers: cluster.bootstrapServers });
+  const admin = stack.use(kafka.admin());
+  const assignment = [nodes.map(({ id }) => id)];
+  await admin.createTopics(
+    ['orders', 'payments'].map((name) => ({ name, assignment, configs: { 'segment.bytes': 4 << 20 } })),
   );
-  chmodSync(dataDir, 0o755);
-  assert.match(message, /did not start/);
-  assert.match(message, new RegExp(dataDir));
-  assert.match(message, /permission denied|EACCES|not writable|cannot be written/i);
+
+  let acknowledged = 0;
+  const produce = async (): Promise<string> => {
+    const client = await connectTo(t, cluster.node(1).port!);
+    const records = buildBatch({ records: [{ key: null, value: new Uint8Array(200_000), timestamp: Date.now() }] });
+    const topicData = [newTopicProduceData({ name: 'orders', partitionData: [{ index: 0, records }] })];
+    const request = newProduceRequest({ acks: -1, timeoutMs: 60_000, transactionalId: null, topicData });
+    const { responses } = await client.call<ProduceResponse>(ApiKey.PRODUCE, 12, request);
+    client.close();
+    const outcome = errorName(responses[0]!.partitionResponses[0]!.errorCode);
+    if (outcome === 'NONE') acknowledged++;
+    return outcome;
+  };
+  const untilAccepted = () => until(async () => (await produce()) === 'NONE', 'an append');
+  await untilAccepted();
+
+  return {
+    disks,
+    cluster,
+    admin,
+    produce,
+    untilAccepted,
+    newProducer: () => stack.use(kafka.producer({ transactionalId: 'payer' })),
+    lowerRetention: () => admin.alterConfigs({ type: 'TOPIC', name: 'orders', set: { 'retention.bytes': 1 } }),
+    isrLength: async () => (await admin.describeTopics('orders')).partitions[0]!.inSyncReplicas.length,
+
+    async produceUntilFull(): Promise<void> {
+      const run = async (): Promise<string> => produce().then((outcome) => (outcome === 'NONE' ? run() : outcome));
+      assert.deepEqual(new Set(await Promise.all(Array.from({ length: 8 }, run))), new Set([FULL]));
+    },
+
+    async consumeAndCommit(): Promise<void> {
+      const client = await connectTo(t, cluster.node(1).port!);
+      const offset = await readPartition(client, 'orders', 0, (batch) => batch.nextOffset);
+      assert.equal(offset, acknowledged);
+      await admin.alterGroupOffsets('readers', { ...ORDERS, offset });
+    },
+  };
+}
+
+for (const [type, hasWriterThreads] of [
+  ['tmpfs', false],
+  ['tmpfs', true],
+  ['ext4', false],
+] as const) {
+  test(`a node survives a full ${type} disk${hasWriterThreads ? ' with writer threads' : ''}`, async (t) => {
+    const scene = await startOnDisks(t, [48], type, hasWriterThreads);
+    if (scene === undefined) return t.skip(NO_MOUNT);
+    const [disk, node] = [scene.disks[0]!, scene.cluster.node(1)];
+    await until(() => statSync(`${disk.directory}/data/.skarab_ballast`).size > 2 << 20, 'the ballast');
+
+    await t.test('that another program has filled, and resumes when it is freed', async () => {
+      const free = disk.fill();
+      await scene.produceUntilFull();
+      await scene.consumeAndCommit();
+      free();
+      await scene.untilAccepted();
+    });
+
+    await t.test('that producers have filled, and commits an open transaction', async () => {
+      await scene.newProducer().transaction(async (transaction) => {
+        await transaction.send({ topic: 'payments', value: 'paid' });
+        await scene.produceUntilFull();
+      });
+      await scene.consumeAndCommit();
+      const client = await connectTo(t, node.port!);
+      await until(
+        async () => (await readPartition(client, 'payments', 0, (batch) => batch.nextOffset)) === 2,
+        'a marker',
+      );
+    });
+
+    await t.test('at a start after a crash and after a shutdown, and frees it by retention', async () => {
+      for (const end of [() => node.kill(), () => node.stop()]) {
+        disk.fill();
+        await end();
+        disk.fill();
+        await node.start();
+        await scene.consumeAndCommit();
+        assert.equal(await scene.produce(), FULL);
+      }
+      await scene.lowerRetention();
+      await scene.untilAccepted();
+    });
+  });
+}
+
+test('three nodes fill their disks, and return to a full ISR once records are deleted', async (t) => {
+  const scene = await startOnDisks(t, [64, 64, 24], 'tmpfs');
+  if (scene === undefined) return t.skip(NO_MOUNT);
+  const { admin, cluster } = scene;
+  await scene.produceUntilFull();
+  await scene.consumeAndCommit();
+  assert.equal(await scene.isrLength(), 2, 'only the follower with the smaller disk has left');
+
+  const program = `${dirname(skarab.bin('kafka-topics'))}/skarab`;
+  const { stdout } = await runProgram(program, ['doctor', `127.0.0.1:${cluster.node(1).port}`], {});
+  assert.match(stdout, /Broker 3 .*data is full/);
+
+  await admin.alterPartitionReassignments({ topic: 'payments', partition: 0, replicas: [2] });
+  await until(async () => (await admin.describeTopics('payments')).partitions[0]!.replicas.length === 1, 'the move');
+  await admin.deleteTopics('payments');
+  await admin.deleteRecords({ ...ORDERS, before: 260 });
+  await scene.untilAccepted();
+  await until(async () => (await scene.isrLength()) === 3, 'a full ISR');
+  assert.ok(cluster.nodes.every(({ isRunning }) => isRunning));
 });

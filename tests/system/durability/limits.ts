@@ -2,7 +2,7 @@
  * Runs brokers with limited resources or permissions.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { chmodSync, mkdtempSync, rmdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Distribution } from '../../harness/raw-client/brokers.ts';
@@ -25,27 +25,39 @@ export function wrapped(distribution: Distribution, directory: string, commands:
 
 export interface SmallDisk {
   readonly directory: string;
-  resize(megabytes: number): void;
+  /** Takes all free space, as another program would. Returns a function that frees it. */
+  fill(): () => void;
   remove(): void;
 }
 
-/** Mounts a disk in memory; returns undefined if this user may not mount. */
-export function smallDisk(megabytes: number): SmallDisk | undefined {
+/** Mounts a small file system; returns undefined if this user may not mount. */
+export function smallDisk(megabytes: number, type: 'tmpfs' | 'ext4' = 'tmpfs'): SmallDisk | undefined {
   const directory = mkdtempSync(join(tmpdir(), 'skarab-disk-'));
   const run = (program: string, ...args: string[]): void => {
     execFileSync(program, args, { stdio: 'ignore' });
   };
 
+  const [image, filler] = [`${directory}.img`, join(directory, 'filler')];
   try {
-    run('mount', '-t', 'tmpfs', '-o', `size=${megabytes}m`, 'tmpfs', directory);
+    if (type === 'tmpfs') run('mount', '-t', 'tmpfs', '-o', `size=${megabytes}m`, 'tmpfs', directory);
+    else {
+      run('mkfs.ext4', '-b', '4096', '-m', '0', image, `${megabytes}m`);
+      run('mount', '-o', 'loop', image, directory);
+    }
   } catch {
     rmdirSync(directory);
     return undefined;
+  } finally {
+    rmSync(image, { force: true });
   }
 
   return {
     directory,
-    resize: (size) => run('mount', '-o', `remount,size=${size}m`, directory),
+    fill: () => {
+      for (const size of ['1M', '4K'])
+        spawnSync('dd', ['if=/dev/zero', `of=${filler}`, `bs=${size}`, 'oflag=append', 'conv=notrunc']);
+      return () => rmSync(filler);
+    },
     remove: () => {
       run('umount', '-l', directory);
       rmdirSync(directory);

@@ -94,6 +94,8 @@ class RandomRun {
   /** Makes a later storage operation fail. The log directory then goes offline, and a crash follows. */
   breakStorage(): void {
     const operations = ['write', 'truncate', 'rename', 'create', 'sync', 'read'] as const;
+    // The log must not see the full disk coming, so that a write is torn.
+    this.storage.space = () => ({ totalBytes: 0, usableBytes: 0 });
     if (this.random.int(3) === 0) this.storage.fill(this.random.int(500));
     else this.storage.fail({ operation: operations[this.random.int(6)]!, errno: 'EIO', after: this.random.int(5) });
   }

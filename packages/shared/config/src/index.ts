@@ -1,7 +1,7 @@
 export { allowedProviders } from './allowed-providers.ts';
 export { BrokerConfig } from './broker/broker-config.ts';
 export { describeBroker, describeClusterDefaults } from './broker/describe-broker.ts';
-export { readDiskSettings } from './broker/disk-settings.ts';
+export { computeReserveBytes, type LogUsage, readDiskSettings } from './broker/disk-settings.ts';
 export { DynamicBrokerConfig } from './broker/dynamic-broker-config.ts';
 export type { Endpoint, SecurityProtocol } from './broker/endpoint.ts';
 export { inertGroupReason, inertReason } from './broker/inert-broker-configs.ts';

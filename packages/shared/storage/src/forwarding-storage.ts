@@ -43,6 +43,10 @@ export abstract class ForwardingStorage {
     return this.storageFor(path).space(path);
   }
 
+  adjustBallast(directory: string, targetBytes: number): Promise<boolean> {
+    return this.storageFor(directory).adjustBallast(directory, targetBytes);
+  }
+
   lock(directory: string, name: string): ReleaseLock | null {
     return this.storageFor(directory).lock(directory, name);
   }

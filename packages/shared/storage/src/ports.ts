@@ -144,8 +144,13 @@ export interface Storage {
   /** Makes creations, renames and deletions in a directory durable. Does nothing if the directory does not exist. */
   syncDirectory(directory: string): Promise<void>;
   setModifiedMs(path: string, modifiedMs: number): void;
-  /** Returns the size of the volume and how much of it this process can use. */
+  /** Returns the size of the volume and how much of it this process can use, including the ballast of `path`. */
   space(path: string): { readonly totalBytes: number; readonly usableBytes: number };
+  /**
+   * Brings the ballast of a directory one step closer to `targetBytes`, and resolves with true if no step is left. When
+   * the disk is full, changes in the directory and its direct subdirectories use the ballast's space. It never rejects.
+   */
+  adjustBallast(directory: string, targetBytes: number): Promise<boolean>;
   /**
    * Returns when the machine was booted, in milliseconds since the epoch. No write since then has been lost, even if
    * the process that made it was killed before a sync.

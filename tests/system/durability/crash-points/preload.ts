@@ -32,7 +32,8 @@ function install({ directory, trace, fault }: FaultOrder): void {
   Atomics.compareExchange(shared, 0, 0, earlier.split('\n').filter((line) => /^\d/.test(line)).length);
   Atomics.compareExchange(shared, 1, 0, Number(earlier.includes('fault')));
   const paths = new Map<number, string>();
-  const isCounted = (path: unknown): path is string => typeof path === 'string' && path.startsWith(`${directory}/`);
+  const isCounted = (path: unknown): path is string =>
+    typeof path === 'string' && path.startsWith(`${directory}/`) && !path.endsWith('/.skarab_ballast');
 
   /** Counts a call and returns the fault that must happen at it, if any. */
   const count = (operation: Operation, path: string): FaultKind | undefined => {

@@ -17,6 +17,7 @@ import {
 } from '@skarab/protocol';
 import { checkCertificate } from './certificate-check.ts';
 import { checkClockAndQuorum } from './clock-check.ts';
+import { checkDisks } from './disk-check.ts';
 import { type Finding, failed, ok, warning } from './finding.ts';
 import { checkPort } from './port-checks.ts';
 
@@ -29,6 +30,7 @@ export async function checkCluster(
   bootstrap: Address,
   tls: ClientTls | undefined,
   timeoutMs: number,
+  connect: (address: Address) => Promise<ClientConnection | Finding>,
 ): Promise<Finding[]> {
   const metadata = await connection.send(
     metadataApi,
@@ -42,10 +44,17 @@ export async function checkCluster(
       async (broker) => findSharedAddress(broker, brokers) ?? checkAdvertised(broker, bootstrap, tls, timeoutMs),
     ),
   );
+  const reachable = brokers.filter((_, index) => addresses[index]!.status === 'ok');
+  const disks = await Promise.all(
+    reachable.map(async ({ nodeId, host, port }) => {
+      const own = await connect({ host, port });
+      return 'status' in own ? [] : checkDisks(nodeId, own);
+    }),
+  );
   const configs = await checkConfigs(connection, metadata);
   // Check the quorum last, because a request that times out closes the connection.
   const clock = await checkClockAndQuorum(connection);
-  return [cluster, ...addresses, ...clock, ...topicFindings(metadata), ...configs];
+  return [cluster, ...addresses, ...disks.flat(), ...clock, ...topicFindings(metadata), ...configs];
 }
 
 type Broker = MetadataResponse['brokers'][number];

@@ -48,7 +48,7 @@ export async function* examine(address: Address, client: ClientSecurity, timeout
       yield failed('Cluster', 'this is a controller listener, which serves no clients', advice);
       return;
     }
-    yield* await checkCluster(connection, address, client.tls, timeoutMs);
+    yield* await checkCluster(connection, address, client.tls, timeoutMs, (to) => connected(to, client, timeoutMs));
   } catch (error) {
     if (!(error instanceof TransportError)) throw error;
     // A SASL listener answers one ApiVersions request, and closes the connection at the next unauthenticated request.

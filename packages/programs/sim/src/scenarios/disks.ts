@@ -17,13 +17,16 @@ export const slowDisk: Scenario = {
   },
 };
 
-/** The disk of the only log directory is full, which stops the node. It is restarted after space was freed. */
+/** Another program fills the disk of a node, which keeps running. Then a node uses up its reserve too, and stops. */
 export const fullDisk: Scenario = {
   name: 'full-disk',
   async disrupt({ simulation }) {
-    simulation.mayFail = true;
-    for (let round = 0; round < 2; round++) {
+    for (const hasBallast of [true, false]) {
       const node = someNode(simulation);
+      if (!hasBallast) {
+        simulation.mayFail = true;
+        await node?.storage.adjustBallast(node.config.metadataLogDir, 0);
+      }
       node?.storage.fill(simulation.random.int(4000));
       await simulation.pass(between(simulation, 500, 8000));
       node?.storage.heal();

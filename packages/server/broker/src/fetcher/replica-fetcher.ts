@@ -8,6 +8,7 @@
  * - If the fetch offset is out of range or in remote storage, the host asks the leader for the bounds of its log.
  * - If the epoch is fenced, the storage fails or the log is damaged, the partition is dropped until the next leader
  *   epoch.
+ * - If the disk has no room for the records, only the leader's offsets are adopted, so that retention goes on.
  * - Any other error delays the partition by up to `replica.fetch.backoff.ms`.
  *
  * A partition's part of a response is ignored if its fetch offset or leader epoch has changed since the request was
@@ -66,6 +67,8 @@ interface FollowedPartition {
    * starts after the leader's remote segments.
    */
   skipAttempts: number;
+  /** The size of the last fetched records if the disk had no room for them, or else 0. */
+  rejectedBytes: number;
 }
 
 /** What `FetcherHost` must do next. */
@@ -157,6 +160,7 @@ export class ReplicaFetcher {
       isPrepared: false,
       isSuspended: false,
       skipAttempts: MAX_SKIP_ATTEMPTS,
+      rejectedBytes: 0,
     };
 
     this.#followed.delete(key);
@@ -341,13 +345,14 @@ export class ReplicaFetcher {
     });
   }
 
-  #positionOf({ partition, fetchOffset, lastFetchedEpoch, leaderEpoch }: FollowedPartition): FetchPosition {
+  #positionOf(followed: FollowedPartition): FetchPosition {
+    const { partition, fetchOffset, lastFetchedEpoch, leaderEpoch } = followed;
     return {
       topicId: partition.topicId,
       partition: partition.index,
       fetchOffset,
       logStartOffset: partition.durableLogStartOffset,
-      maxBytes: this.#options.maxPartitionBytes(),
+      maxBytes: lacksRoom(followed) ? 0 : Math.max(1, this.#options.maxPartitionBytes()),
       currentLeaderEpoch: leaderEpoch,
       lastFetchedEpoch,
     };
@@ -382,10 +387,18 @@ export class ReplicaFetcher {
       followed.lastFetchedEpoch = partition.log.latestEpoch ?? -1;
       return false;
     }
-    if (data.records === null || data.records.byteLength === 0) return true;
+    if (data.records === null || data.records.byteLength === 0) {
+      if (lacksRoom(followed)) this.#delay(followed, nowMs, this.#options.backoffMs());
+      return true;
+    }
 
     const bytes = toBytes(data.records);
     const result = appendAsFollower(partition.log, bytes, followed.leaderEpoch);
+    followed.rejectedBytes = result.errorCode === ErrorCode.KAFKA_STORAGE_ERROR ? bytes.length : 0;
+    if (followed.rejectedBytes > 0) {
+      this.#delay(followed, nowMs, this.#options.backoffMs());
+      return true;
+    }
     if (result.errorCode !== ErrorCode.NONE) {
       this.#onBadData(key, followed, result, nowMs);
       return false;
@@ -491,6 +504,14 @@ export class ReplicaFetcher {
  */
 function isUnwritten({ partition: { log }, fetchOffset }: FollowedPartition): boolean {
   return log.isBeingWritten || log.logEndOffset < fetchOffset || log.isCheckpointPending;
+}
+
+/**
+ * Such a partition is fetched with a limit of 0 bytes. The leader then removes this replica from the ISR at once, and
+ * sends at most one batch for all such partitions.
+ */
+function lacksRoom({ partition, rejectedBytes }: FollowedPartition): boolean {
+  return rejectedBytes > 0 && !partition.log.hasRoomToFollow(rejectedBytes);
 }
 
 function keyOf(topicId: string, partition: number): string {

@@ -380,9 +380,9 @@ class FetchCall implements FetchWatcher {
     return preferredReadReplica(partition, selection, nodeId, this.#request.rackId, requested.fetchOffset);
   }
 
-  #follower({ logStartOffset }: FetchPartition, isFirstRead: boolean): ReadingFollower {
+  #follower({ logStartOffset, maxBytes }: FetchPartition, isFirstRead: boolean): ReadingFollower {
     const brokerEpoch = Number(this.#request.replicaState.replicaEpoch);
-    return { replicaId: this.#replicaId, brokerEpoch, logStartOffset, isFirstRead };
+    return { replicaId: this.#replicaId, brokerEpoch, logStartOffset, isFirstRead, isFull: maxBytes === 0 };
   }
 
   #respond(results: readonly PartitionReadResult[]): FetchResponse {

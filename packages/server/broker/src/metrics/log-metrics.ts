@@ -43,6 +43,13 @@ function addDirectories(metrics: MetricsRegistry, logs: LogManager): void {
 
   space('size', 'Size of the volume that contains a log directory.', 'totalBytes');
   space('available', 'Free space on the volume that contains a log directory.', 'usableBytes');
+  metrics.collected(
+    'skarab_log_directory_full',
+    '1 for a log directory that rejects produce requests because only its reserve is free, else 0.',
+    'gauge',
+    ['log_directory'],
+    () => logs.onlineDirectories().map((path) => [{ log_directory: path }, Number(logs.host.spaceOf(path).isFull)]),
+  );
 }
 
 /** Registers the log cleaner's metrics, unless `log.cleaner.enable` is off. */

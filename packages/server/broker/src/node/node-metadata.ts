@@ -3,7 +3,7 @@
  * an observer.
  */
 import type { BrokerConfig, DynamicBrokerConfig } from '@skarab/config';
-import { LogHost } from '@skarab/log';
+import { LogHost, SpaceMonitor } from '@skarab/log';
 import {
   type DelegationTokenSettings,
   MetadataNode,
@@ -13,6 +13,7 @@ import {
 } from '@skarab/metadata';
 import { openRaftLog, type RaftTransport, raftLogDirectory } from '@skarab/raft';
 import { buildConfigSchema } from '../config/config-schema.ts';
+import { buildLogSettings } from '../config/log-settings.ts';
 import type { NodeEnvironment } from './node-environment.ts';
 
 interface NodeMetadataOptions extends NodeEnvironment {
@@ -20,6 +21,8 @@ interface NodeMetadataOptions extends NodeEnvironment {
   readonly endpoints: readonly RegisteredEndpoint[];
   readonly transport: RaftTransport;
   readonly onFault: (error: unknown) => void;
+  /** Adds a step to the node's shutdown. */
+  readonly onStop: (step: () => void) => void;
 }
 
 /**
@@ -37,8 +40,16 @@ export async function openNodeMetadata(options: NodeMetadataOptions): Promise<Me
     random,
     logger,
     tailCacheBytes: 0,
+    settings: buildLogSettings(config),
     onLogDirFailure: (_directory, error) => onFault(error),
   });
+
+  // A broker monitors the directories of `log.dirs` itself.
+  if (!config.processRoles.has('broker') || !config.logDirs.includes(config.metadataLogDir)) {
+    await host.quarantine.load(config.metadataLogDir);
+    const monitor = new SpaceMonitor(host, config.metadataLogDir);
+    options.onStop(() => monitor.stop());
+  }
 
   const fileDeleteDelayMs = config.get('internal.metadata.delete.delay.millis');
   const log = await openRaftLog(host, config.metadataLogDir, {

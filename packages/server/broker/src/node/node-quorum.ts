@@ -58,6 +58,7 @@ export async function joinQuorum(environment: NodeEnvironment, lifecycle: NodeLi
     endpoints: controllerServer?.advertised() ?? [],
     transport,
     onFault: (error) => lifecycle.fail(error),
+    onStop: (step) => lifecycle.onStop(step),
   });
   addQuorumMetrics(environment.metrics, () => metadata.quorum, traffic, clock);
 

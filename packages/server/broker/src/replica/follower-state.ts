@@ -23,6 +23,8 @@ export interface FollowerFetch {
   readonly leaderEndOffset: number;
   /** The follower's broker epoch, or -1 if the request does not include it. */
   readonly brokerEpoch: number;
+  /** True if the follower has asked for 0 bytes, which it does when its disk is full. */
+  readonly isFull?: boolean | undefined;
   readonly nowMs: number;
 }
 
@@ -35,6 +37,7 @@ export class FollowerState {
   #lastFetchLeaderEndOffset = 0;
   #brokerEpoch: number | undefined;
   #restartedMs = Number.NEGATIVE_INFINITY;
+  #isStalled = false;
 
   constructor(brokerId: number) {
     this.brokerId = brokerId;
@@ -63,8 +66,15 @@ export class FollowerState {
     return this.#lastCaughtUpMs < this.#restartedMs;
   }
 
-  onFetch({ fetchOffset, logStartOffset, leaderEndOffset, brokerEpoch, nowMs }: FollowerFetch): void {
-    if (fetchOffset >= leaderEndOffset) this.#lastCaughtUpMs = Math.max(this.#lastCaughtUpMs, nowMs);
+  /** Whether the follower has no room for the records that it lacks. Waiting for it would only block producers. */
+  get isStalled(): boolean {
+    return this.#isStalled;
+  }
+
+  onFetch({ fetchOffset, logStartOffset, leaderEndOffset, brokerEpoch, isFull, nowMs }: FollowerFetch): void {
+    this.#isStalled = isFull === true && fetchOffset < leaderEndOffset;
+    if (this.#isStalled) this.#lastCaughtUpMs = Number.NEGATIVE_INFINITY;
+    else if (fetchOffset >= leaderEndOffset) this.#lastCaughtUpMs = Math.max(this.#lastCaughtUpMs, nowMs);
     else if (fetchOffset >= this.#lastFetchLeaderEndOffset)
       this.#lastCaughtUpMs = Math.max(this.#lastCaughtUpMs, this.#lastFetchMs);
     this.#logEndOffset = fetchOffset;

@@ -15,6 +15,7 @@
  * - It has all records below the high watermark.
  * - It has reached the start of this leader epoch.
  * - It has deleted the records that the leader has deleted.
+ * - Its disk has room for the records that it lacks.
  * - Its broker is unfenced and not shutting down.
  * - Its broker has the same broker epoch as in its last fetch.
  *
@@ -170,6 +171,7 @@ export class Leadership {
   ): IsrProposal | undefined {
     const { isr, pending } = this.#isr;
     if (pending !== undefined || isr.includes(follower.brokerId)) return undefined;
+    if (follower.isStalled) return undefined;
     const isInSync = follower.logEndOffset >= highWatermark && follower.logEndOffset >= this.#epochStartOffset;
     // The follower must first delete the records that the leader has deleted, or those records would reappear if the
     // follower became the leader. The follower reports its new log start offset in its next fetch.

@@ -26,6 +26,8 @@ export interface ReadingFollower {
    * the leader.
    */
   readonly isFirstRead: boolean;
+  /** See `FollowerFetch`. */
+  readonly isFull?: boolean;
 }
 
 export interface PartitionReadRequest {

@@ -406,6 +406,7 @@ export class Partition {
     this.#onFollowerFetch(follower, {
       fetchOffset: request.fetchOffset,
       logStartOffset: reader.logStartOffset,
+      isFull: reader.isFull,
       leaderEndOffset,
       brokerEpoch,
       nowMs: this.#environment.monotonicMs(),
@@ -475,6 +476,7 @@ export class Partition {
     const hasProgressed = leadership.onFetch(follower, fetch);
     const proposal = leadership.proposeExpansion(follower, this.log);
     if (proposal !== undefined) this.#propose(proposal);
+    if (follower.isStalled) this.shrinkIsr();
     if (hasProgressed) this.#onReplicationChanged();
     // When tiering is disabled, each replica moves its log start offset to its first local record. A follower may then
     // have a higher log start offset than the leader. The leader adopts the higher offset, so that the replicas agree

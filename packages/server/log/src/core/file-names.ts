@@ -32,6 +32,9 @@ export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown';
 export const META_PROPERTIES = 'meta.properties';
 export const LOCK_FILE = '.lock';
 
+/** The topic of KRaft's metadata log, which is loaded separately. */
+export const METADATA_TOPIC = '__cluster_metadata';
+
 /** The state of a partition directory, from the suffix of its name. */
 export type DirectoryState = 'current' | 'future' | 'delete' | 'stray';
 

@@ -177,6 +177,11 @@ export class PartitionLog {
     this.state.onStorage(() => acceptMissingRecords(this.state));
   }
 
+  /** True if the disk has room for this many bytes from the leader. */
+  hasRoomToFollow(bytes: number): boolean {
+    return this.state.environment.spaceOf(this.logDir).hasRoom('follower', bytes);
+  }
+
   get segmentCount(): number {
     return this.state.segments.count;
   }

@@ -3,7 +3,7 @@
  *
  * 1. A leader validates the batch, assigns its offsets and checks its size. A follower checks the CRCs, epochs and
  *    offsets of all complete batches.
- * 2. The producer state is checked.
+ * 2. The free space and the producer state are checked.
  * 3. A new segment is started if necessary.
  * 4. The batches are staged.
  *
@@ -23,6 +23,7 @@ import {
   validateAtOnce,
 } from '@skarab/records';
 import { appendRules } from './append-rules.ts';
+import { claimSpace } from './append-space.ts';
 import type { LogState } from './log-state.ts';
 import { MAX_RELATIVE_OFFSET } from './offset-index.ts';
 import { applyProducers, checkProducers, type ProducerContext } from './producer-check.ts';
@@ -89,6 +90,7 @@ export function stageAsLeader(state: LogState, bytes: Uint8Array, options: Appen
     );
   }
 
+  if (!claimSpace(state, accepted, origin)) return diskFull(state);
   const { verificationGuard, transactionVersion } = options;
   return stageAccepted(state, accepted, { origin, verificationGuard, transactionVersion });
 }
@@ -139,6 +141,7 @@ export function stageWithOffsets(
     return { ...rejected(state, ErrorCode.OFFSET_OUT_OF_RANGE, message), firstOffset, lastOffset };
   }
 
+  if (!claimSpace(state, accepted, origin)) return diskFull(state);
   const fitsOneSegment =
     accepted.sizeInBytes <= state.config.segmentBytes &&
     accepted.lastOffset - accepted.firstOffset <= MAX_RELATIVE_OFFSET;
@@ -301,6 +304,11 @@ function duplicate(state: LogState, accepted: Accepted, first: BatchMetadata): A
     isDuplicate: true,
     recordCount: accepted.recordCount,
   };
+}
+
+function diskFull(state: LogState): AppendResult {
+  const message = `The disk of ${state.name} is full. Writes resume once it has free space again.`;
+  return rejected(state, ErrorCode.KAFKA_STORAGE_ERROR, message);
 }
 
 function rejected(state: LogState, errorCode: ErrorCode, errorMessage: string | null): AppendResult {

@@ -50,6 +50,10 @@ export class BackgroundWriter {
     this.#owner = owner;
   }
 
+  get waitingBytes(): number {
+    return this.#waitingBytes;
+  }
+
   /** Returns whether the staged batches of a log will be written here. Otherwise the caller must write them. */
   accept(log: PartitionLog): boolean {
     const isKnown = this.#logs.has(log);

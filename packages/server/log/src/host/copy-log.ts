@@ -24,7 +24,7 @@ export interface LogCopy {
  * the future log has caught up. Each call waits for the future log's disk only once, so a larger `maxBytes` is faster
  * on a disk with high write latency.
  *
- * @throws StateError if the log is damaged.
+ * @throws StateError if the log is damaged, or the disk of the future log has no room.
  * @throws StorageError if a file operation fails.
  */
 export async function copyNext(host: LogHost, copy: LogCopy, maxBytes: number): Promise<number> {
@@ -117,7 +117,7 @@ function appendCopy(host: LogHost, { log, future }: LogCopy, bytes: Uint8Array):
 
     if (result.errorCode !== ErrorCode.NONE) {
       throw new StateError(
-        `Cannot copy offset ${future.stagedEndOffset} of ${log.name}: ${errorName(result.errorCode)}`,
+        `Cannot copy offset ${future.stagedEndOffset} of ${log.name}: ${result.errorMessage ?? errorName(result.errorCode)}`,
       );
     }
 

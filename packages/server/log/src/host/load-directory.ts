@@ -6,7 +6,7 @@
  */
 import { finishInTurns, getOrInsert, mapSliced, type TopicPartition } from '@skarab/base';
 import { FURTHER_NODES_DIRECTORY, type LogConfig } from '@skarab/config';
-import { type DirectoryState, parseLogDirectoryName } from '../core/file-names.ts';
+import { type DirectoryState, METADATA_TOPIC, parseLogDirectoryName } from '../core/file-names.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 import { SegmentOverflow } from '../core/segment-split.ts';
 import { type CheckpointedOffsets, type LogDirectory, NOT_CHECKPOINTED } from './log-directory.ts';
@@ -25,9 +25,6 @@ interface LoadedDirectory {
   /** The directories of deleted logs. They still have to be removed from disk. */
   readonly deleted: readonly string[];
 }
-
-/** The topic of KRaft's metadata log, which is loaded separately. */
-const METADATA_TOPIC = '__cluster_metadata';
 
 /** Where JVM Kafka caches the indexes of remote segments. */
 const JVM_INDEX_CACHE = 'remote-log-index-cache';

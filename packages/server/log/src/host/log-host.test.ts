@@ -74,7 +74,7 @@ describe('writing', () => {
     assert.equal(fixture.failures.length, 1);
   });
 
-  test('takes the log directory offline if the disk is full, and keeps earlier records after a torn write', async () => {
+  test('takes the log directory offline if a write finds no space, and keeps earlier records after a torn write', async () => {
     const { fixture, storage } = faulty();
     const log = fixture.open();
     appendValues(fixture, log, ['a']);

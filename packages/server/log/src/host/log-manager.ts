@@ -10,7 +10,7 @@
  * `start`. Excludes KRaft's metadata log. Source: kafka.log.LogManager.
  */
 import { CorruptDataError, mapSliced, StorageError, type TopicPartition, type Uuid } from '@skarab/base';
-import type { LogConfig } from '@skarab/config';
+import type { LogConfig, LogUsage } from '@skarab/config';
 import type { Storage } from '@skarab/storage';
 import { defaultCleanerSettings } from '../core/cleaner/cleaner-settings.ts';
 import { logDirectoryName } from '../core/file-names.ts';
@@ -123,7 +123,7 @@ export class LogManager implements MaintenanceOwner {
     this.#monitors = this.onlineDirectories().map(
       (logDir) =>
         new SpaceMonitor(this.host, logDir, {
-          sizeInBytes: () => this.logsIn(logDir).reduce((sum, { size }) => sum + size, 0),
+          usage: () => usageOf(this.logsIn(logDir)),
           applyRetention: () => maintenance.deleteOldSegments(this.logsIn(logDir)),
         }),
     );
@@ -392,4 +392,8 @@ export class LogManager implements MaintenanceOwner {
     this.directories.get(logDir)?.release();
     this.#cleaner?.onLogDirFailure(logDir);
   }
+}
+
+function usageOf(logs: readonly PartitionLog[]): LogUsage {
+  return { count: logs.length, sizeInBytes: logs.reduce((sum, { size }) => sum + size, 0) };
 }

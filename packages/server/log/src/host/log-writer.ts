@@ -49,6 +49,11 @@ export class LogWriter {
     });
   }
 
+  /** The staged bytes of all logs. */
+  get pendingBytes(): number {
+    return this.#stagedBytes + this.#background.waitingBytes;
+  }
+
   /**
    * Schedules the write of a log's staged batches. The write normally runs at the end of this event loop iteration. If
    * many bytes are staged, it runs as soon as the caller returns.

@@ -56,7 +56,8 @@ export class PartitionDirectories {
     }
 
     const assigned = options.directory ? directories.find(options.directory) : undefined;
-    const directory = directories.takePreferred(name) ?? assigned ?? directories.emptiest(countIn);
+    const loadOf = (path: string): number => (host.spaceOf(path).isFull ? Number.POSITIVE_INFINITY : countIn(path));
+    const directory = directories.takePreferred(name) ?? assigned ?? directories.emptiest(loadOf);
     return this.onDirectory(directory, () => {
       directory.checkMounted();
       const log = openPartitionLogNow(host, `${directory.path}/${name}`, {

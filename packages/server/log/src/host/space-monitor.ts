@@ -1,27 +1,31 @@
 /**
- * Watches the free space of one directory, and applies the limits of its quarantine.
+ * Watches the free space of one directory, keeps its ballast, and applies the limits of its quarantine.
  *
  * When space runs short, it first frees what would be deleted soon anyway: expired segments, and files that wait for
  * `file.delete.delay.ms`. Quarantined records go last, because they may be the only copy.
  */
 import { stackOf, type Timer } from '@skarab/base';
+import type { LogUsage } from '@skarab/config';
 import type { LogHost } from './log-host.ts';
 
 /** The logs in the directory. */
 interface MonitoredLogs {
-  sizeInBytes(): number;
+  usage(): LogUsage;
   applyRetention(): Promise<void>;
 }
 
 const CHECK_INTERVAL_MS = 1000;
+/** The ballast grows only while the free space is this multiple of it, so that it never fills the disk itself. */
+const MIN_FREE_BALLASTS = 1.5;
 
 export class SpaceMonitor {
   readonly #host: LogHost;
   readonly #logDir: string;
-  readonly #logs: MonitoredLogs;
+  readonly #logs: MonitoredLogs | undefined;
   #timer: Timer | undefined;
 
-  constructor(host: LogHost, logDir: string, logs: MonitoredLogs) {
+  /** Omit `logs` for a directory that has only the metadata log. */
+  constructor(host: LogHost, logDir: string, logs?: MonitoredLogs) {
     this.#host = host;
     this.#logDir = logDir;
     this.#logs = logs;
@@ -48,11 +52,11 @@ export class SpaceMonitor {
   }
 
   async #check(): Promise<void> {
-    const [host, logDir] = [this.#host, this.#logDir];
-    const space = host.spaceOf(logDir).measure();
-    space.logBytes = this.#logs.sizeInBytes();
+    const host = this.#host;
+    const logDir = this.#logDir;
+    const space = host.spaceOf(logDir).measure(this.#logs?.usage());
     if (space.surplusBytes < 0) {
-      await this.#logs.applyRetention();
+      await this.#logs?.applyRetention();
       if (this.#isActive) await host.deleteNow(logDir);
       space.measure();
     }
@@ -64,5 +68,10 @@ export class SpaceMonitor {
       await host.quarantine.remove(due.entry, due.cause);
       space.freeBytes += due.entry.sizeInBytes;
     }
+
+    space.measure().review();
+    let isAdjusted = false;
+    while (!isAdjusted && this.#isActive && space.freeBytes > MIN_FREE_BALLASTS * space.ballastBytes)
+      isAdjusted = await host.storage.adjustBallast(logDir, space.ballastBytes);
   }
 }

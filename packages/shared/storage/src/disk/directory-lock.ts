@@ -12,6 +12,7 @@ import { closeSync, openSync, readFileSync, realpathSync, unlinkSync, writeSync 
 import { join } from 'node:path';
 import { loadLibc } from '@skarab/base';
 import type { ReleaseLock } from '../ports.ts';
+import { withBallast } from './ballast.ts';
 import { onDisk } from './storage-errors.ts';
 
 const F_TLOCK = 2;
@@ -32,7 +33,7 @@ export function lockDirectory(directory: string, name: string): ReleaseLock | nu
   );
   if (heldHere.has(path)) return null;
 
-  const fd = onDisk('lock', path, () => takeFile(path));
+  const fd = onDisk('lock', path, () => withBallast(path, () => takeFile(path)));
   if (fd === null) return null;
   heldHere.add(path);
 

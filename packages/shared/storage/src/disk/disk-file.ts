@@ -26,6 +26,7 @@ import {
 import { promisify } from 'node:util';
 import { type FileRegion, realTimers, StorageError } from '@skarab/base';
 import type { StorageFile } from '../ports.ts';
+import { withBallast, withBallastAsync } from './ballast.ts';
 import type { DescriptorCache, DescriptorOwner } from './descriptor-cache.ts';
 import { fileModeOf } from './file-modes.ts';
 import { isMissing, onDisk, toStorageError } from './storage-errors.ts';
@@ -74,11 +75,7 @@ export class DiskFile implements StorageFile, DescriptorOwner {
     // Read the clock again, because the thread may have been preempted since the last reading.
     const startMs = realTimers.monotonicNow();
     try {
-      if (chunks.length === 1) writeAll(fd, chunks[0]!, position);
-      else {
-        let at = position;
-        for (const part of gathered(chunks)) at += writeGathered(fd, part, at);
-      }
+      withBallast(this.#path, () => writeChunks(fd, chunks, position));
     } catch (cause) {
       throw toStorageError('write to', this.#path, cause);
     }
@@ -92,7 +89,7 @@ export class DiskFile implements StorageFile, DescriptorOwner {
       let at = position;
       for (const part of gathered(chunks)) {
         const startMs = realTimers.monotonicNow();
-        at += await writeGatheredAsync(this.#fd, part, at);
+        at += await withBallastAsync(this.#path, () => writeGatheredAsync(this.#fd, part, at));
         this.#stalls.onWritten(startMs, realTimers.monotonicNow(), true);
       }
     } catch (cause) {
@@ -162,7 +159,7 @@ export class DiskFile implements StorageFile, DescriptorOwner {
 
   rename(path: string): void {
     try {
-      renameSync(this.#path, path);
+      withBallast(path, () => renameSync(this.#path, path));
     } catch (cause) {
       if (!isMissing(cause)) throw toStorageError('rename', this.#path, cause);
     }
@@ -254,7 +251,8 @@ export class DiskFile implements StorageFile, DescriptorOwner {
     this.#writeOpenError = undefined;
     this.#isOpenedAhead = false;
     try {
-      return openSync(this.#path, modes.O_RDWR | (isWriting ? modes.O_CREAT : 0), fileModeOf(this.#path));
+      const flags = modes.O_RDWR | (isWriting ? modes.O_CREAT : 0);
+      return withBallast(this.#path, () => openSync(this.#path, flags, fileModeOf(this.#path)));
     } catch (error) {
       if (isWriting || !['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
       this.#writeOpenError = error;
@@ -270,7 +268,15 @@ function* gathered(chunks: readonly Uint8Array[]): Generator<readonly Uint8Array
     for (let first = 0; first < chunks.length; first += MAX_GATHERED) yield chunks.slice(first, first + MAX_GATHERED);
 }
 
-function writeAll(fd: number, bytes: Uint8Array, position: number): void {
+function writeChunks(fd: number, chunks: readonly Uint8Array[], position: number): void {
+  if (chunks.length === 1) writeAll(fd, chunks[0]!, position);
+  else {
+    let at = position;
+    for (const part of gathered(chunks)) at += writeGathered(fd, part, at);
+  }
+}
+
+export function writeAll(fd: number, bytes: Uint8Array, position: number): void {
   let done = 0;
   while (done < bytes.length) {
     const count = writeSync(fd, bytes, done, bytes.length - done, position + done);

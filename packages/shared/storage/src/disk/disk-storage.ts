@@ -27,10 +27,11 @@ import { promisify } from 'node:util';
 import { realTimers } from '@skarab/base';
 import { parentOf } from '../paths.ts';
 import type { DirectoryEntry, FileStatus, ReleaseLock, Storage, StorageFile } from '../ports.ts';
+import { adjustBallast, ballastBytes, withBallast } from './ballast.ts';
 import { cpuWaitMs } from './cpu-wait.ts';
 import { DescriptorCache } from './descriptor-cache.ts';
 import { lockDirectory } from './directory-lock.ts';
-import { DiskFile, deleteFile, openDescriptor, syncDescriptor } from './disk-file.ts';
+import { DiskFile, deleteFile, openDescriptor, syncDescriptor, writeAll } from './disk-file.ts';
 import { fileModeOf, protectDirectory } from './file-modes.ts';
 import { isMissing, onDisk, toStorageError } from './storage-errors.ts';
 import { WriteStalls } from './write-stalls.ts';
@@ -85,13 +86,13 @@ export class DiskStorage implements Storage {
   }
 
   makeDirectory(directory: string): boolean {
-    const isNew = onDisk('create', directory, () => makeWithParents(directory));
+    const isNew = onDisk('create', directory, () => withBallast(directory, () => makeWithParents(directory)));
     protectDirectory(directory);
     return isNew;
   }
 
   rename(from: string, to: string): void {
-    onDisk('rename', from, () => renameSync(from, to));
+    onDisk('rename', from, () => withBallast(to, () => renameSync(from, to)));
   }
 
   delete(path: string): boolean {
@@ -118,16 +119,19 @@ export class DiskStorage implements Storage {
 
   replaceFile(path: string, bytes: Uint8Array): void {
     onDisk('replace', path, () => {
-      this.#descriptors.withRoom(() => writeFileSync(`${path}.tmp`, bytes, { mode: fileModeOf(path) }));
+      const write = (): void => writeFileSync(`${path}.tmp`, bytes, { mode: fileModeOf(path) });
+      this.#descriptors.withRoom(() => withBallast(path, write));
       this.#renameOver(`${path}.tmp`, path);
     });
   }
 
   async replaceFileDurably(path: string, bytes: Uint8Array): Promise<void> {
     try {
-      const fd = this.#descriptors.withRoom(() => openSync(`${path}.tmp`, 'w', fileModeOf(path)));
+      const fd = this.#descriptors.withRoom(() =>
+        withBallast(path, () => openSync(`${path}.tmp`, 'w', fileModeOf(path))),
+      );
       try {
-        writeFileSync(fd, bytes);
+        withBallast(path, () => writeAll(fd, bytes, 0));
         await syncDescriptor(fd);
       } finally {
         closeSync(fd);
@@ -153,7 +157,7 @@ export class DiskStorage implements Storage {
       // The old file does not exist or cannot be opened, so the rename frees its space at once.
     }
     try {
-      renameSync(from, to);
+      withBallast(to, () => renameSync(from, to));
     } finally {
       if (replaced >= 0) closeCallback(replaced, () => {});
     }
@@ -182,7 +186,11 @@ export class DiskStorage implements Storage {
 
   space(path: string): { totalBytes: number; usableBytes: number } {
     const { bsize, blocks, bavail } = onDisk('get the free space of', path, () => statfsSync(path));
-    return { totalBytes: bsize * blocks, usableBytes: bsize * bavail };
+    return { totalBytes: bsize * blocks, usableBytes: bsize * bavail + ballastBytes(path) };
+  }
+
+  adjustBallast(directory: string, targetBytes: number): Promise<boolean> {
+    return adjustBallast(directory, targetBytes);
   }
 
   upSinceMs(): number {

@@ -178,6 +178,11 @@ export class MemoryStorage implements Storage, MemoryFileSystem {
     return { totalBytes: Number.MAX_SAFE_INTEGER, usableBytes: Number.MAX_SAFE_INTEGER };
   }
 
+  /** Memory needs no ballast, because it has no capacity. */
+  async adjustBallast(_directory: string, _targetBytes: number): Promise<boolean> {
+    return true;
+  }
+
   upSinceMs(): number {
     return this.#upSinceMs;
   }

@@ -57,6 +57,7 @@ export class FaultyStorage extends MemoryStorage implements StorageObserver {
   #durableNames = 0;
   #faults: ArmedFault[] = [];
   readonly #volumes = new Map<string, Volume>();
+  readonly #ballasts = new Map<string, number>();
   readonly #readOnly = new Set<string>();
 
   constructor(random: Random, options: MemoryStorageOptions = {}) {
@@ -84,10 +85,20 @@ export class FaultyStorage extends MemoryStorage implements StorageObserver {
     this.#mount(root).capacityBytes = Math.min(capacityBytes, Number.MAX_SAFE_INTEGER);
   }
 
-  /** Simulates another program that takes all free space of the file system at `root`, except `usableBytes`. */
+  /**
+   * Simulates another program that takes all free space of the file system at `root`, except `usableBytes` and the
+   * ballasts.
+   */
   fill(usableBytes: number, root = '/'): void {
     const volume = this.#mount(root);
-    volume.foreignBytes = Math.max(0, volume.capacityBytes - this.usedBytes(root) - usableBytes);
+    let keptBytes = this.usedBytes(root) + usableBytes;
+    for (const [directory, bytes] of this.#ballasts) if (contains(root, directory)) keptBytes += bytes;
+    volume.foreignBytes = Math.max(0, volume.capacityBytes - keptBytes);
+  }
+
+  override async adjustBallast(directory: string, targetBytes: number): Promise<boolean> {
+    this.#ballasts.set(directory, targetBytes);
+    return true;
   }
 
   /** Makes every change and sync within `root` fail with EROFS, as ext4 does after an I/O error. */
@@ -96,6 +107,10 @@ export class FaultyStorage extends MemoryStorage implements StorageObserver {
   }
 
   override space(path: string): { totalBytes: number; usableBytes: number } {
+    return this.#spaceAt(path);
+  }
+
+  #spaceAt(path: string): { totalBytes: number; usableBytes: number } {
     for (const { root, capacityBytes, foreignBytes } of this.#volumes.values()) {
       const limitBytes = capacityBytes - foreignBytes;
       if (limitBytes < Number.MAX_SAFE_INTEGER && contains(root, path))
@@ -136,7 +151,7 @@ export class FaultyStorage extends MemoryStorage implements StorageObserver {
 
   onWrite(path: string, node: MemoryNode, bytes: Uint8Array, position: number): number {
     const extending = Math.max(0, position + bytes.length - node.size);
-    const { usableBytes } = this.space(path);
+    const { usableBytes } = this.#spaceAt(path);
     if (extending > usableBytes) {
       const arriving = Math.min(bytes.length, usableBytes);
       this.#note(node, { bytes: bytes.slice(0, arriving), position });

@@ -8,6 +8,7 @@
 import { close, ftruncate, constants as modes, rename, unlink, utimes } from 'node:fs';
 import { promisify } from 'node:util';
 import { ConcurrencyLimit } from '@skarab/base';
+import { withBallastAsync } from '../disk/ballast.ts';
 import { openDescriptor, writeGatheredAsync } from '../disk/disk-file.ts';
 import type { DiskStorage } from '../disk/disk-storage.ts';
 import { fileModeOf } from '../disk/file-modes.ts';
@@ -57,7 +58,7 @@ export class PoolWriter implements ChangeWriter {
   async #applyInOrder(changes: readonly Change[]): Promise<void> {
     for (const change of changes) {
       try {
-        await this.#apply(change);
+        await withBallastAsync(change.path, () => this.#apply(change));
       } catch (cause) {
         if (change.kind !== 'delete' || !isMissing(cause))
           throw toStorageError(ACTIONS[change.kind], change.path, cause);

@@ -136,6 +136,10 @@ export class WriteBehindStorage implements Storage {
     return this.#disk.space(path);
   }
 
+  adjustBallast(directory: string, targetBytes: number): Promise<boolean> {
+    return this.#of(directory).queue.pool.run(() => this.#disk.adjustBallast(directory, targetBytes));
+  }
+
   upSinceMs(): number {
     return this.#disk.upSinceMs();
   }

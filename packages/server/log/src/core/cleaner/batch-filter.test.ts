@@ -52,6 +52,7 @@ function filterOf(given: Given) {
     abortedTransactions: given.aborted ?? [],
     lastRecords: given.lastRecords ?? [],
     limits: { dedupeBufferBytes: 0, loadFactor: 0, readBufferBytes: 0, batchBytes: 1_000_000, maxIoBytesPerSecond: 0 },
+    minFreeBytes: 0,
     seed: 1,
   };
 

@@ -2,19 +2,25 @@
  * Writes a new segment and its indexes as `.cleaned` files. Once those files are durable, they replace the old
  * segments.
  */
-import { CorruptDataError } from '@skarab/base';
+import { CorruptDataError, StorageError } from '@skarab/base';
 import { batchAt } from '@skarab/records';
+import { parentOf } from '@skarab/storage';
+import { readSpace } from '../disk-space.ts';
 import { CLEANED_SUFFIX } from '../file-names.ts';
 import { deleteSegmentFiles, LogSegment, type SegmentOptions } from '../log-segment.ts';
 import type { AbortedTxn } from '../transaction-index.ts';
 
 export type CleanedSegmentOptions = Pick<SegmentOptions, 'storage' | 'directory' | 'baseOffset' | 'config' | 'nowMs'>;
 
+/** The `errno` of a cleaning that would take too much of the free space. Nothing is wrong with the disk. */
+export const NO_ROOM = 'NO_ROOM';
 const MAX_POSITION = 0x7fffffff;
 
 export class CleanedSegmentWriter extends LogSegment {
+  readonly #roomBytes: () => number;
+
   /** @throws StorageError */
-  constructor({ storage, directory, baseOffset, config, nowMs }: CleanedSegmentOptions) {
+  constructor({ storage, directory, baseOffset, config, nowMs }: CleanedSegmentOptions, minFreeBytes = 0) {
     deleteSegmentFiles(storage, directory, baseOffset, CLEANED_SUFFIX);
     super({
       storage,
@@ -26,6 +32,7 @@ export class CleanedSegmentWriter extends LogSegment {
       writesBefore: 0,
       transition: CLEANED_SUFFIX,
     });
+    this.#roomBytes = () => readSpace(storage, parentOf(directory)).usableBytes - minFreeBytes;
   }
 
   get hasTxnIndex(): boolean {
@@ -58,6 +65,8 @@ export class CleanedSegmentWriter extends LogSegment {
         file: this.log.path,
       });
     }
+    if (size - this.size > Math.max(0, this.#roomBytes()))
+      throw new StorageError(this.log.path, NO_ROOM, `The disk has no room for ${this.log.path}`);
     this.log.write(chunks, this.size);
     for (const { lastOffset, maxTimestamp, sizeInBytes } of headers) {
       this.onBatchWritten(lastOffset, maxTimestamp, sizeInBytes);

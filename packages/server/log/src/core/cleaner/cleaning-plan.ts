@@ -59,6 +59,7 @@ export class CleaningPlan {
         .map(({ baseOffset, size }) => ({ baseOffset, size })),
       abortedTransactions: collectAborted(state, segments[0]!, segments[0]!.baseOffset, upperBoundOffset),
       lastRecords: lastRecordsOf(state),
+      minFreeBytes: state.environment.spaceOf(log.logDir).compactionFloorBytes,
       ...options,
     };
   }

@@ -59,6 +59,8 @@ export interface CleaningTask {
   readonly abortedTransactions: readonly AbortedTxn[];
   readonly lastRecords: readonly LastRecord[];
   readonly limits: CleaningLimits;
+  /** The cleaning fails with `NO_ROOM` rather than leave less free space on the disk. */
+  readonly minFreeBytes: number;
   /** The seed for hashing record keys. */
   readonly seed: number;
 }

@@ -104,7 +104,10 @@ export class Cleaning {
   newSegment(group: readonly SegmentToClean[]): CleanedSegmentWriter {
     const { directory, config, nowMs } = this.#task;
     const { baseOffset } = group[0]!;
-    return new CleanedSegmentWriter({ storage: this.#storage, directory, config, nowMs, baseOffset });
+    return new CleanedSegmentWriter(
+      { storage: this.#storage, directory, config, nowMs, baseOffset },
+      this.#task.minFreeBytes,
+    );
   }
 
   /**

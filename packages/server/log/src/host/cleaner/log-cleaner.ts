@@ -22,6 +22,7 @@ import {
   type Timer,
   type TopicPartition,
 } from '@skarab/base';
+import { NO_ROOM } from '../../core/cleaner/cleaned-segment-writer.ts';
 import { type CleanerSettings, defaultCleanerSettings, limitsOf } from '../../core/cleaner/cleaner-settings.ts';
 import { CleaningPlan } from '../../core/cleaner/cleaning-plan.ts';
 import { CleaningStates } from '../../core/cleaner/cleaning-states.ts';
@@ -45,6 +46,7 @@ interface LogCleanerOwner extends Pick<LogEnvironment, 'clock' | 'logger' | 'sto
   logs(): readonly PartitionLog[];
   /** Returns the paths of the online log directories. */
   onlineDirectories(): readonly string[];
+  readonly host?: { deleteNow(logDir: string): Promise<void> };
 }
 
 export interface LogCleanerOptions {
@@ -61,7 +63,8 @@ export class LogCleaner {
   readonly #runner: CleaningRunner;
   readonly #checkpoints: CleanerCheckpoints;
   readonly #states = new CleaningStates();
-  /** Logs that could not be cleaned. */
+  /** The logs whose last cleaning has found no room on the disk, each with the time of its next attempt. */
+  readonly #postponed = new WeakMap<PartitionLog, number>();
   /** The logs whose cleaning has failed, each with its record size limit of that time. A higher limit is retried. */
   readonly #uncleanable = new Map<PartitionLog, number>();
   readonly #running = new Set<Promise<unknown>>();
@@ -264,7 +267,8 @@ export class LogCleaner {
       else if (this.#checkpoints.get(log) === null) this.#checkpoints.set(log, candidate.firstDirtyOffset);
       if (candidate.cleanBytes + candidate.cleanableBytes > 0) candidates.push(candidate);
     });
-    const found = dirtiest(candidates.filter(({ log }) => this.#isCleanable(log)));
+    const isDue = (log: PartitionLog): boolean => (this.#postponed.get(log) ?? 0) <= this.#owner.clock.monotonicMs();
+    const found = dirtiest(candidates.filter(({ log }) => this.#isCleanable(log) && isDue(log)));
     this.metrics.onAssessed(candidates, found, nowMs);
     return found;
   }
@@ -352,6 +356,9 @@ export class LogCleaner {
       await this.#checkpoints.settled();
       if (this.#states.isCancelled(log.name) || !plan.commit(cleaned)) return false;
       await this.#owner.storage.syncDirectory(log.directory);
+      // The next segment may need the space of those that were just replaced.
+      const { surplusBytes } = log.state.environment.spaceOf(log.logDir).measure();
+      if (surplusBytes < log.config.segmentBytes) await this.#owner.host?.deleteNow(log.logDir);
       return true;
     };
   }
@@ -363,6 +370,7 @@ export class LogCleaner {
       return false;
     }
     this.#checkpoints.set(log, endOffset);
+    this.#postponed.delete(log);
     this.metrics.onCleaned(stats);
     this.#owner.logger.info({ log: log.name, firstDirtyOffset, endOffset, ...stats }, 'log cleaned');
     if (stats.invalidRecordsRead > 0) {
@@ -376,7 +384,8 @@ export class LogCleaner {
     // not wait for a cleaning, so the cleaning may find missing or changed files.
     if (plan !== null && (this.#states.isCancelled(log.name) || !plan.isValid)) return;
     if (error instanceof StorageError) {
-      this.#owner.onStorageError(log.logDir, error);
+      if (error.errno === NO_ROOM) this.#postpone(log);
+      else this.#owner.onStorageError(log.logDir, error);
       return;
     }
     this.#uncleanable.set(log, (plan?.task ?? log).config.maxRecordBytes);
@@ -384,6 +393,13 @@ export class LogCleaner {
       { log: log.name, error: String(error) },
       'log cleaning failed, marking the log as uncleanable',
     );
+  }
+
+  #postpone(log: PartitionLog): void {
+    const { clock, logger } = this.#owner;
+    if (!this.#postponed.has(log))
+      logger.warn({ log: log.name }, 'compaction waits until the disk has room for a cleaned segment; free some space');
+    this.#postponed.set(log, clock.monotonicMs() + this.#settings.backoffMs);
   }
 
   /** Applies retention and the log start offset to compacted logs that are not being cleaned. */

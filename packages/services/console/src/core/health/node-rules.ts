@@ -105,7 +105,7 @@ export function diskFindings(id: number, disks: Reading<readonly Disk[]>): Findi
         text: `The disk with ${subject} is ${Math.floor(100 * used)}% full. It has ${Number((usableBytes / 2 ** 30).toPrecision(2))} GiB free.`,
         plural: 'disks are nearly full',
         nextStep:
-          'Shorten the retention of large topics, move replicas away, or enlarge the disk. A broker stops when it is full.',
+          'Shorten the retention of large topics, move replicas away, or enlarge the disk. A full disk rejects writes.',
         link,
       },
     ];
