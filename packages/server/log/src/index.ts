@@ -11,7 +11,6 @@ export type { ClosedSegment } from './core/log-tier.ts';
 export { decodeMetaProperties, encodeMetaProperties, type MetaProperties } from './core/meta-properties.ts';
 export { PartitionLog } from './core/partition-log.ts';
 export { decodeSnapshot, encodeSnapshot } from './core/producer-snapshot.ts';
-export type { QuarantineEntry } from './core/quarantine-catalog.ts';
 export type {
   AppendOptions,
   AppendResult,
@@ -32,6 +31,7 @@ export type { MaintenanceIntervals } from './host/log-maintenance.ts';
 export { LogManager } from './host/log-manager.ts';
 export type { CreateLogOptions, LogManagerOptions } from './host/log-manager-options.ts';
 export { closePartitionLog, openPartitionLog, openPartitionLogNow } from './host/open-log.ts';
+export type { QuarantineEntry } from './host/quarantine-catalog.ts';
 export { inspectSegment, type SegmentContent } from './host/segment-content.ts';
 export { SpaceMonitor } from './host/space-monitor.ts';
 export { versionedFiles } from './host/versioned-files.ts';

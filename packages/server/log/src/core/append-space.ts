@@ -28,5 +28,7 @@ function classify(state: LogState, batches: readonly RecordBatch[], origin: Appe
   if (origin === 'replication' && state.isFuture) return 'move';
   if (COORDINATOR_TOPICS.has(state.topicPartition.topic)) return 'coordinator';
   if (origin === 'client') return 'producer';
-  return origin === 'replication' && !batches.every(({ isControlBatch }) => isControlBatch) ? 'follower' : 'coordinator';
+  return origin === 'replication' && !batches.every(({ isControlBatch }) => isControlBatch)
+    ? 'follower'
+    : 'coordinator';
 }

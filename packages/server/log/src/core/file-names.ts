@@ -31,6 +31,8 @@ export const CLEANER_OFFSET_CHECKPOINT = 'cleaner-offset-checkpoint';
 export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown';
 export const META_PROPERTIES = 'meta.properties';
 export const LOCK_FILE = '.lock';
+/** The name of a copy in a quarantine directory until it is complete. */
+export const PARTIAL_COPY = 'partial-copy';
 
 /** The topic of KRaft's metadata log, which is loaded separately. */
 export const METADATA_TOPIC = '__cluster_metadata';

@@ -6,7 +6,6 @@ import { readDiskSettings } from '@skarab/config';
 import type { ExpansionAllowance } from '@skarab/records';
 import type { Storage } from '@skarab/storage';
 import type { DiskSpace } from './disk-space.ts';
-import type { QuarantineCatalog } from './quarantine-catalog.ts';
 import type { RecentWrites } from './recent-writes.ts';
 import type { Steps } from './steps.ts';
 import type { TailCache } from './tail-cache.ts';
@@ -38,7 +37,8 @@ export interface LogEnvironment {
   readonly tailCache: TailCache;
   readonly recentWrites: RecentWrites;
   readonly settings: LogSettings;
-  readonly quarantine: QuarantineCatalog;
+  /** See `QuarantineCatalog`. */
+  readonly quarantine: { add(directory: string, reason: string): void; has(directory: string): boolean };
   /** Limits how many bytes of producer batches are decompressed per event loop iteration. */
   readonly expansion: ExpansionAllowance;
   /** Deletes files of a log directory in the background. */

@@ -19,10 +19,9 @@ import { Buffer } from 'node:buffer';
 import { StorageError } from '@skarab/base';
 import { isOutOfSpace, type StorageFile } from '@skarab/storage';
 import { encodePartitionMetadata } from './checkpoint-text.ts';
-import { LOG_SUFFIX, PARTITION_METADATA, segmentFileName, transientDirectoryName } from './file-names.ts';
+import { LOG_SUFFIX, PARTIAL_COPY, PARTITION_METADATA, segmentFileName, transientDirectoryName } from './file-names.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
-import { PARTIAL_COPY } from './quarantine-catalog.ts';
 import type { Steps } from './steps.ts';
 
 const PIECE_SIZE = 1024 * 1024;

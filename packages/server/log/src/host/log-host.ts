@@ -19,7 +19,6 @@ import type { Storage } from '@skarab/storage';
 import { DiskSpace } from '../core/disk-space.ts';
 import { defaultLogSettings, type LogEnvironment, type LogSettings } from '../core/log-environment.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
-import { QuarantineCatalog } from '../core/quarantine-catalog.ts';
 import { RECENT_WRITES_BYTES, RecentWrites } from '../core/recent-writes.ts';
 import type { Steps } from '../core/steps.ts';
 import { DEFAULT_TAIL_CACHE_BYTES, TailCache } from '../core/tail-cache.ts';
@@ -28,6 +27,7 @@ import { EpochCheckpoints } from './epoch-checkpoints.ts';
 import { LogFlusher } from './log-flusher.ts';
 import type { LogListener } from './log-listener.ts';
 import { LogWriter } from './log-writer.ts';
+import { QuarantineCatalog } from './quarantine-catalog.ts';
 import { runSteps } from './run-steps.ts';
 
 export interface LogHostOptions {

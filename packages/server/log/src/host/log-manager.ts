@@ -15,7 +15,6 @@ import type { Storage } from '@skarab/storage';
 import { defaultCleanerSettings } from '../core/cleaner/cleaner-settings.ts';
 import { logDirectoryName } from '../core/file-names.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
-import type { QuarantineEntry } from '../core/quarantine-catalog.ts';
 import { LogCleaner } from './cleaner/log-cleaner.ts';
 import { loadDirectory } from './load-directory.ts';
 import { LogDirectories } from './log-directories.ts';
@@ -27,6 +26,7 @@ import { LogMoves } from './log-moves.ts';
 import { LogTable } from './log-table.ts';
 import { closePartitionLog } from './open-log.ts';
 import { PartitionDirectories } from './partition-directories.ts';
+import type { QuarantineEntry } from './quarantine-catalog.ts';
 import { SpaceMonitor } from './space-monitor.ts';
 
 export class LogManager implements MaintenanceOwner {

@@ -7,8 +7,8 @@
  */
 import { type Clock, type Logger, StorageError, type TopicPartition } from '@skarab/base';
 import { baseName, isOutOfSpace, parentOf, type Storage } from '@skarab/storage';
-import type { DiskSpace } from './disk-space.ts';
-import { parseLogDirectoryName } from './file-names.ts';
+import type { DiskSpace } from '../core/disk-space.ts';
+import { PARTIAL_COPY, parseLogDirectoryName } from '../core/file-names.ts';
 
 export interface QuarantineEntry extends TopicPartition {
   readonly logDir: string;
@@ -28,8 +28,6 @@ interface CatalogOwner {
   readonly settings: { readonly quarantineRetentionMs: number };
 }
 
-/** The name of a copy until it is complete. */
-export const PARTIAL_COPY = 'partial-copy';
 /** Holds the reason as plain text. Its modification time is the time of the quarantine. */
 const REASON_FILE = 'quarantine-reason';
 const UNKNOWN_REASON = 'of a reason that was not recorded';
