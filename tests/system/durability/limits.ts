@@ -23,6 +23,10 @@ export function wrapped(distribution: Distribution, directory: string, commands:
   };
 }
 
+function run(program: string, ...args: string[]): void {
+  execFileSync(program, args, { stdio: 'ignore' });
+}
+
 export interface SmallDisk {
   readonly directory: string;
   /** Takes all free space, as another program would. Returns a function that frees it. */
@@ -33,10 +37,6 @@ export interface SmallDisk {
 /** Mounts a small file system; returns undefined if this user may not mount. */
 export function smallDisk(megabytes: number, type: 'tmpfs' | 'ext4' = 'tmpfs'): SmallDisk | undefined {
   const directory = mkdtempSync(join(tmpdir(), 'skarab-disk-'));
-  const run = (program: string, ...args: string[]): void => {
-    execFileSync(program, args, { stdio: 'ignore' });
-  };
-
   const [image, filler] = [`${directory}.img`, join(directory, 'filler')];
   try {
     if (type === 'tmpfs') run('mount', '-t', 'tmpfs', '-o', `size=${megabytes}m`, 'tmpfs', directory);
@@ -67,8 +67,12 @@ export function smallDisk(megabytes: number, type: 'tmpfs' | 'ext4' = 'tmpfs'): 
 
 /** Makes a directory read-only, except for files that are open. Returns what undoes that, if this user may mount. */
 export function mountReadOnly(directory: string): Disposable | undefined {
-  if (spawnSync('mount', ['--bind', '-o', 'ro', directory, directory]).status !== 0) return undefined;
-  return { [Symbol.dispose]: () => spawnSync('umount', ['-l', directory]) };
+  try {
+    run('mount', '--bind', '-o', 'ro', directory, directory);
+  } catch {
+    return undefined;
+  }
+  return { [Symbol.dispose]: () => run('umount', '-l', directory) };
 }
 
 /** True if the process is running. */

@@ -31,7 +31,6 @@ export type { MaintenanceIntervals } from './host/log-maintenance.ts';
 export { LogManager } from './host/log-manager.ts';
 export type { CreateLogOptions, LogManagerOptions } from './host/log-manager-options.ts';
 export { closePartitionLog, openPartitionLog, openPartitionLogNow } from './host/open-log.ts';
-export type { QuarantineEntry } from './host/quarantine-catalog.ts';
 export { inspectSegment, type SegmentContent } from './host/segment-content.ts';
 export { SpaceMonitor } from './host/space-monitor.ts';
 export { versionedFiles } from './host/versioned-files.ts';
