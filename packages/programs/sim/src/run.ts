@@ -4,6 +4,7 @@
 import { seededRandom } from '@skarab/base';
 import { Admin } from './clients/admin.ts';
 import { compactBeforeLoads } from './cluster/compacted-loads.ts';
+import { untilRecovered } from './cluster/recovery.ts';
 import { Simulation } from './cluster/simulation.ts';
 import type { Scenario } from './scenarios/scenario.ts';
 import { Ledger } from './workloads/ledger.ts';
@@ -47,6 +48,7 @@ async function perform(simulation: Simulation, scenario: Scenario): Promise<RunR
   await scenario.disrupt({ simulation, admin, workload });
   await repair(simulation);
   await workload.close();
+  await untilRecovered(simulation);
   const { trace, clock, invariants } = simulation;
   return {
     traceHash: trace.hash,

@@ -57,6 +57,11 @@ export class Invariants {
     return this.#highWatermarks.get(`${topic}-${partition}`) ?? 0;
   }
 
+  /** Call this after a restore from a backup, because the cluster then uses epochs and offsets again. */
+  forgetHistory(): void {
+    for (const known of [this.#leaders, this.#controllers, this.#committed, this.#highWatermarks]) known.clear();
+  }
+
   /** @throws AssertionError */
   check(): void {
     const active = this.#nodes.find(({ id, kafka }) => kafka?.metadata?.leader.leaderId === id);

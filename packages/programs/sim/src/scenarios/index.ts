@@ -18,6 +18,7 @@ import {
   rollingRestart,
 } from './killing.ts';
 import { damagedFiles, directoryMoves, logCleanup, unsyncedDirectoryMoves } from './log-cleanup.ts';
+import { removedFiles, replacedNode, volumeSnapshots } from './lost-files.ts';
 import { oneWayPartition, partitionedController, partitionedLeader, poorNetwork } from './partitions.ts';
 import { production } from './production.ts';
 import { contestedElections, reassignment, votersChanged } from './quorum.ts';
@@ -53,6 +54,9 @@ export const scenarios: readonly Scenario[] = [
   directoryMoves,
   unsyncedDirectoryMoves,
   damagedFiles,
+  removedFiles,
+  replacedNode,
+  volumeSnapshots,
   contestedElections,
   votersChanged,
   reassignment,
