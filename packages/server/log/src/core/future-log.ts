@@ -112,7 +112,7 @@ export function takeOver(future: PartitionLog, log: PartitionLog): void {
   assert(isComplete(future, log), `the future log of ${log.name} is incomplete`);
   const { state } = future;
   state.config = log.config;
-  state.highestRemoteOffset = log.state.highestRemoteOffset;
+  state.tiering.highestRemoteOffset = log.state.tiering.highestRemoteOffset;
   state.epochs.replaceWith(log.epochEntries);
   // Take over the producer state of the current log. Unlike the state built from the copied records, it includes
   // producers whose records were deleted, and pending transaction verifications.

@@ -54,6 +54,28 @@ export interface PreparedTruncation {
   isCopied: boolean;
 }
 
+/** What a log knows about its records in remote storage. */
+class TieringState {
+  /** The highest offset that has been copied to remote storage; -1 if no record has been copied. */
+  highestRemoteOffset: number | 'unknown' = 'unknown';
+  /**
+   * The segments below this offset have exceeded local retention. They are deleted as soon as the object store has
+   * confirmed their copies.
+   */
+  dueOffset = 0;
+  /**
+   * The end offset of the remote records that were dropped when tiering was disabled. It is 0 if tiering has not been
+   * disabled since the log was loaded.
+   */
+  disabledRemoteEnd = 0;
+  /**
+   * The base offset of the latest segment whose file and producer snapshot are known to survive a power loss. This
+   * cannot be derived from the recovery point, because a segment that begins exactly at the recovery point may not be
+   * durable yet.
+   */
+  durableBaseOffset = 0;
+}
+
 export class LogState {
   readonly topicPartition: TopicPartition;
   /** `<topic>-<partition>`. */
@@ -87,24 +109,7 @@ export class LogState {
   config: LogConfig;
   topicId: Uuid | null;
   logStartOffset = 0;
-  /** The highest offset that has been copied to remote storage; -1 if no record has been copied. */
-  highestRemoteOffset: number | 'unknown' = 'unknown';
-  /**
-   * The segments below this offset have exceeded local retention. They are deleted as soon as the object store has
-   * confirmed their copies.
-   */
-  dueOffset = 0;
-  /**
-   * The end offset of the remote records that were dropped when tiering was disabled. It is 0 if tiering has not been
-   * disabled since the log was loaded.
-   */
-  disabledRemoteEnd = 0;
-  /**
-   * The base offset of the latest segment whose file and producer snapshot are known to survive a power loss. This
-   * cannot be derived from the recovery point, because a segment that begins exactly at the recovery point may not be
-   * durable yet.
-   */
-  durableBaseOffset = 0;
+  readonly tiering = new TieringState();
   /** The visible log end offset, and its position in the segment file. */
   logEnd: LogOffsetMetadata = { offset: 0, segmentBaseOffset: 0, position: 0 };
   writtenEndOffset = 0;
@@ -167,7 +172,8 @@ export class LogState {
 
   /** The first offset that is not known to be in remote storage. */
   get pendingUploadOffset(): number {
-    const { highestRemoteOffset, logStartOffset } = this;
+    const { logStartOffset } = this;
+    const { highestRemoteOffset } = this.tiering;
     return highestRemoteOffset === 'unknown' ? logStartOffset : Math.max(highestRemoteOffset + 1, logStartOffset);
   }
 

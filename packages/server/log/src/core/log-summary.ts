@@ -15,19 +15,21 @@ import type { LogState } from './log-state.ts';
 
 const VERSION = FORMATS['log-sizes'].version;
 
-/**
- * Three numbers about a log: the total size of its `.log` files, the total size of its `.txnindex` files, and its
- * `lostEndOffset`.
- */
-export type LogSummary = readonly [logBytes: number, txnIndexBytes: number, lostEndOffset: number];
+export interface LogSummary {
+  /** The total size of the `.log` files. */
+  readonly logBytes: number;
+  readonly txnIndexBytes: number;
+  readonly lostEndOffset: number;
+}
 
 export function summarize({ segments, lostEndOffset }: LogState): LogSummary {
   const txnIndexBytes = segments.all().reduce((sum, { txnIndex }) => sum + txnIndex.sizeInBytes, 0);
-  return [segments.sizeInBytes, txnIndexBytes, lostEndOffset];
+  return { logBytes: segments.sizeInBytes, txnIndexBytes, lostEndOffset };
 }
 
 export function encodeSummaries(brokerEpoch: number, logs: ReadonlyMap<string, LogSummary>): Uint8Array {
-  return Buffer.from(JSON.stringify({ version: VERSION, brokerEpoch, logs: Object.fromEntries(logs) }));
+  const entries = Array.from(logs, ([name, log]) => [name, [log.logBytes, log.txnIndexBytes, log.lostEndOffset]]);
+  return Buffer.from(JSON.stringify({ version: VERSION, brokerEpoch, logs: Object.fromEntries(entries) }));
 }
 
 /**
@@ -48,8 +50,12 @@ export function decodeSummaries(
       path,
     );
     if (found?.['version'] !== VERSION || found['brokerEpoch'] !== brokerEpoch) return new Map();
+    const entries = Object.entries(found['logs'] ?? {}).filter(([, sizes]) => isSummary(sizes));
     return new Map(
-      Object.entries(found['logs'] ?? {}).filter((entry): entry is [string, LogSummary] => isSummary(entry[1])),
+      entries.map(([name, [logBytes, txnIndexBytes, lostEndOffset]]) => [
+        name,
+        { logBytes, txnIndexBytes, lostEndOffset },
+      ]),
     );
   } catch (error) {
     if (error instanceof SyntaxError) return new Map();

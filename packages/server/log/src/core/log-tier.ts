@@ -62,11 +62,11 @@ export class LogTier {
 
   /** The highest offset that is in remote storage. Retention deletes no local segment above it. */
   get highestRemoteOffset(): number | 'unknown' {
-    return this.#state.highestRemoteOffset;
+    return this.#state.tiering.highestRemoteOffset;
   }
 
   set highestRemoteOffset(offset: number | 'unknown') {
-    this.#state.highestRemoteOffset = offset;
+    this.#state.tiering.highestRemoteOffset = offset;
   }
 
   /**
@@ -74,13 +74,13 @@ export class LogTier {
    * store's confirmation that their copies exist, and pass the confirmed offset to `deleteOldSegments`.
    */
   get dueOffset(): number {
-    const { isClosed, config, dueOffset } = this.#state;
-    return isClosed || !config.copiesToRemote ? 0 : dueOffset;
+    const { isClosed, config, tiering } = this.#state;
+    return isClosed || !config.copiesToRemote ? 0 : tiering.dueOffset;
   }
 
   /** The end offset of the remote records that were dropped because tiering was disabled. */
   get disabledRemoteEnd(): number {
-    return this.#state.disabledRemoteEnd;
+    return this.#state.tiering.disabledRemoteEnd;
   }
 
   /** The first offset that is not known to be in remote storage. */

@@ -23,23 +23,9 @@ import {
   SWAP_SUFFIX,
   segmentFileName,
 } from './file-names.ts';
+import type { FoundFiles } from './found-files.ts';
 import type { LogState } from './log-state.ts';
-import type { LogSummary } from './log-summary.ts';
 import { unlessCorrupt } from './unless-corrupt.ts';
-
-/** The state of the files before the log was loaded. */
-export interface FoundFiles {
-  /** The files in the partition directory; empty for a new log. */
-  readonly fileNames: readonly string[];
-  /** True if the previous process shut down cleanly. */
-  readonly isClean: boolean;
-  /** From `log-start-offset-checkpoint`; 0 if missing. */
-  readonly logStartOffset: number;
-  /** From `recovery-point-offset-checkpoint`; 0 if missing. */
-  readonly recoveryPoint: number;
-  /** The log's sizes at the last clean shutdown. Undefined unless Skarab has shut the log down cleanly. */
-  readonly summary: LogSummary | undefined;
-}
 
 /**
  * Marks the log as missing records if an index file has no segment. Call this function before such index files are
@@ -76,13 +62,14 @@ export function checkIndexesHaveSegments(state: LogState, found: FoundFiles): vo
  *
  * @throws StorageError
  */
-export function checkSize(state: LogState, found: FoundFiles, firstEpochOffset: number | undefined): void {
+export function checkSize(state: LogState, found: FoundFiles): void {
   const { segments, config, writtenEndOffset } = state;
-  const lostBytes = (found.summary?.[0] ?? 0) - segments.sizeInBytes;
+  const lostBytes = (found.summary?.logBytes ?? 0) - segments.sizeInBytes;
   if (lostBytes <= 0) return;
 
   const hasItsEnd = writtenEndOffset >= found.recoveryPoint;
-  const hasItsStart = config.isTiered || (firstEpochOffset ?? Number.POSITIVE_INFINITY) >= segments.first!.baseOffset;
+  const hasItsStart =
+    config.isTiered || (found.firstEpochOffset ?? Number.POSITIVE_INFINITY) >= segments.first!.baseOffset;
   if (hasItsEnd || !hasItsStart) mark(state, `its segments have lost ${lostBytes} bytes since the last shutdown`);
 }
 

@@ -34,7 +34,7 @@ const MAX_DUE_SEGMENTS = 100;
 
 /** Deletes the segments that the configuration no longer retains; returns their number. */
 export function deleteOldSegments(state: LogState, confirmedOffset: number): number {
-  state.dueOffset = 0;
+  state.tiering.dueOffset = 0;
   const deleted = deleteBeforeLogStart(state);
   // A future log has no retention of its own: it follows the start offset of the current log.
   const { config } = state;
@@ -53,8 +53,8 @@ export function deleteOldSegments(state: LogState, confirmedOffset: number): num
 /** Removes the remote records from a log whose tiering is being disabled. */
 export function endTiering(state: LogState): void {
   maybeIncrementLogStartOffset(state, state.localStartOffset);
-  state.disabledRemoteEnd = state.pendingUploadOffset;
-  state.highestRemoteOffset = 'unknown';
+  state.tiering.disabledRemoteEnd = state.pendingUploadOffset;
+  state.tiering.highestRemoteOffset = 'unknown';
 }
 
 /**
@@ -120,7 +120,7 @@ function deleteWhile(
     if (next === undefined && segment.size === 0) break;
     if (state.config.copiesToRemote && !isSafeInRemote(state, endOffset, next === undefined)) break;
     if (!state.config.copiesToRemote || endOffset <= confirmedOffset) deletable.push(segment);
-    else state.dueOffset = Math.max(state.dueOffset, endOffset);
+    else state.tiering.dueOffset = Math.max(state.tiering.dueOffset, endOffset);
     if (index + 1 - deletable.length >= MAX_DUE_SEGMENTS) break;
   }
 
@@ -138,8 +138,8 @@ function isSafeInRemote(state: LogState, endOffset: number, isActive: boolean): 
   // Before the segment is deleted, the leader epochs and the producer snapshot at its end must be durable. Otherwise a
   // power loss would leave a log without any state for its remote records.
   if (endOffset > state.logStartOffset) snapshotAt(state, endOffset);
-  if (state.snapshots.unsynced.has(endOffset)) state.durableBaseOffset = 0;
-  if (endOffset <= state.durableBaseOffset) return true;
+  if (state.snapshots.unsynced.has(endOffset)) state.tiering.durableBaseOffset = 0;
+  if (endOffset <= state.tiering.durableBaseOffset) return true;
   state.isDirectoryDirty = true;
   state.onRolled();
   return false;

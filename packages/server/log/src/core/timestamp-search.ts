@@ -60,7 +60,8 @@ type Candidate = Pick<RecordOutline, 'timestamp' | 'offset'>;
  * `timestamp` may also be one of the special values above. Skips batches that end before `fromOffset`.
  */
 export function offsetForTimestamp(state: LogState, timestamp: number, fromOffset: number): TimestampAndOffset | null {
-  const { epochs, segments, logStartOffset, localStartOffset, highestRemoteOffset, logEnd } = state;
+  const { epochs, segments, logStartOffset, localStartOffset, logEnd } = state;
+  const { highestRemoteOffset } = state.tiering;
   const { maxRecordBytes } = state.config;
   const at = (offset: number): TimestampAndOffset => ({
     timestamp: NO_TIMESTAMP,

@@ -102,9 +102,9 @@ export function startAfter(state: LogState, history: LogHistory): void {
 function finishTruncation(state: LogState, endOffset: number): void {
   state.tail.clear();
   state.truncationCount++;
-  if (state.highestRemoteOffset !== 'unknown')
-    state.highestRemoteOffset = Math.min(state.highestRemoteOffset, endOffset - 1);
-  state.durableBaseOffset = 0;
+  if (state.tiering.highestRemoteOffset !== 'unknown')
+    state.tiering.highestRemoteOffset = Math.min(state.tiering.highestRemoteOffset, endOffset - 1);
+  state.tiering.durableBaseOffset = 0;
   // Make the next flush sync the directory. Until that sync, a power loss could undo the truncation.
   state.isDirectoryDirty = true;
   const oldRecoveryPoint = state.recoveryPoint;

@@ -109,7 +109,7 @@ export function completeFlush(state: LogState, plan: FlushPlan): void {
   // Do not advance the recovery point if the log was truncated during the flush, because the synced offsets may now
   // hold other records.
   if (plan.truncationCount !== state.truncationCount) return;
-  state.durableBaseOffset = plan.end.segmentBaseOffset;
+  state.tiering.durableBaseOffset = plan.end.segmentBaseOffset;
   if (plan.end.offset <= state.recoveryPoint) return;
   state.recoveryPoint = plan.end.offset;
   state.lastFlushMs = state.environment.clock.nowMs();

@@ -111,7 +111,7 @@ export class LogDirectories {
     return (topicPartition) =>
       lookups.reduce((highest, offsetsOf) => {
         const { recoveryPoint, highWatermark, summary } = offsetsOf(logDirectoryName(topicPartition));
-        return Math.max(highest, Math.min(recoveryPoint, highWatermark ?? 0), summary?.[2] ?? 0);
+        return Math.max(highest, Math.min(recoveryPoint, highWatermark ?? 0), summary?.lostEndOffset ?? 0);
       }, 0);
   }
 

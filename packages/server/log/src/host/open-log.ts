@@ -6,8 +6,9 @@ import { defaultLogConfig, type LogConfig } from '@skarab/config';
 import { baseName } from '@skarab/storage';
 import { decodeEpochs, decodePartitionMetadata, encodePartitionMetadata } from '../core/checkpoint-text.ts';
 import { LEADER_EPOCH_CHECKPOINT, PARTITION_METADATA, parseLogDirectoryName } from '../core/file-names.ts';
+import { fileNamesIn } from '../core/found-files.ts';
 import { type EpochEntry, LeaderEpochs } from '../core/leader-epochs.ts';
-import { fileNamesIn, loadLog } from '../core/loading.ts';
+import { loadLog } from '../core/loading.ts';
 import { LogState } from '../core/log-state.ts';
 import type { LogSummary } from '../core/log-summary.ts';
 import { PartitionLog } from '../core/partition-log.ts';
@@ -142,6 +143,7 @@ function prepare(host: LogHost, directory: string, options: OpenLogOptions): { l
     wasCompacted: options.wasCompacted ?? false,
     mayHaveLostPower: options.mayHaveLostPower ?? true,
     hasLostEpochs: stored === null,
+    firstEpochOffset: epochs.earliest?.startOffset,
     ...(options.onProgress === undefined ? {} : { onProgress: options.onProgress }),
   });
   return { log, steps };

@@ -8,7 +8,9 @@ import { decodeSummaries, encodeSummaries, type LogSummary } from '../core/log-s
 import { LogDirectory } from './log-directory.ts';
 
 test('the sizes of logs have their frozen format', () => {
-  const logs = new Map<string, LogSummary>([['orders-0', [1_048_576, 34, 7]]]);
+  const logs = new Map<string, LogSummary>([
+    ['orders-0', { logBytes: 1_048_576, txnIndexBytes: 34, lostEndOffset: 7 }],
+  ]);
   assertFrozen('log-sizes', Buffer.from(encodeSummaries(17, logs)).toString());
   assert.deepEqual(decodeSummaries(Buffer.from(sampleOf('log-sizes', 'v0')), 17), logs);
 });
