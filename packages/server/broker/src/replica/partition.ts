@@ -23,6 +23,7 @@ import { FetchWatchers } from './fetch-watchers.ts';
 import type { FollowerState } from './follower-state.ts';
 import type { IsrProposal } from './isr-state.ts';
 import { Leadership } from './leadership.ts';
+import { LogTrust } from './log-trust.ts';
 import { LowWatermark } from './low-watermark.ts';
 import { type OffsetWaiter, OffsetWaiters } from './offset-waiters.ts';
 import {
@@ -61,11 +62,7 @@ export class Partition {
   #leaderHighWatermark = 0;
   #durableLogStart: DurableLogStart;
   #isOffline = false;
-  /**
-   * Whether the local log is known to be at least as recent as the partition's segments in remote storage. See
-   * `isAwaitingHistory`.
-   */
-  #history: 'unknown' | 'doubted' | 'restoring' | 'known' = 'unknown';
+  readonly #trust = new LogTrust();
   /** Size of the log after the last append. */
   #lastSize: number;
   /** `min.insync.replicas` of the topic. */
@@ -128,8 +125,7 @@ export class Partition {
    * lost or restored with old data. The leader serves no requests until tiered storage has called `resumeAfter`.
    */
   get isAwaitingHistory(): boolean {
-    if (this.#history === 'known' || this.#leadership === undefined || !this.log.config.isTiered) return false;
-    return this.remote !== undefined && (this.#history !== 'unknown' || this.log.stagedEndOffset === 0);
+    return this.#trust.isInDoubt && this.#leadership !== undefined && this.log.config.isTiered;
   }
 
   /**
@@ -140,7 +136,7 @@ export class Partition {
    */
   async resumeAfter(history: LogHistory | null): Promise<void> {
     const { log } = this;
-    this.#history = 'restoring';
+    this.#trust.onRestoring();
     if (history !== null && log.stagedEndOffset > 0) {
       log.truncateFullyAndStartAt(0);
       await new Promise((resolve) => log.flush(resolve));
@@ -150,7 +146,7 @@ export class Partition {
     log.startLeaderEpoch(this.leaderEpoch);
     // The leader epochs and the producer state must be durable before any record is appended.
     if (history !== null) await new Promise((resolve) => log.flush(resolve));
-    this.#history = 'known';
+    this.#trust.onVerified();
   }
 
   /**
@@ -276,7 +272,7 @@ export class Partition {
   restartAtZero(): void {
     this.log.truncateFullyAndStartAt(0);
     this.#lastSize = 0;
-    this.#history = 'known';
+    this.#trust.onVerified();
     // Reset the leader state, so that waiting consumers get OFFSET_OUT_OF_RANGE. Otherwise they would get a diverging
     // epoch, which some clients ignore.
     this.#leadership = undefined;
@@ -288,7 +284,7 @@ export class Partition {
   onLeaderOffsets(highWatermark: number, logStartOffset: number): void {
     const { log } = this;
     this.#leaderHighWatermark = highWatermark;
-    this.#history = highWatermark === 0 ? 'known' : 'unknown';
+    this.#trust.onFollow(highWatermark);
     const previous = log.highWatermark;
     if (log.updateHighWatermark(highWatermark) !== previous) this.watchers.onFollowerHighWatermark();
     log.maybeIncrementLogStartOffset(Math.min(logStartOffset, log.highWatermark));
@@ -456,14 +452,11 @@ export class Partition {
   #lead(isElected: boolean): void {
     const isNewLeader = this.#leadership === undefined;
     this.#leadership ??= new Leadership(this.topicId, this.index, this.#environment);
-    // If this is the partition's only replica, its disk may have been restored from an old backup. That can only be
-    // detected by comparing the log with the object store.
-    if (this.#history === 'unknown' && this.#registration.replicas.length === 1) this.#history = 'doubted';
-    // The log is known to be complete in two cases:
-    // - The leader epoch is 0, so there was no earlier leader.
-    // - The log has a leader epoch entry, which shows that its directory was not lost.
-    const hasKeptLog = this.#history !== 'doubted' && this.log.latestEpoch !== null;
-    if (this.leaderEpoch === 0 || hasKeptLog || !this.isAwaitingHistory) this.#history = 'known';
+    this.#trust.onLead({
+      mayHaveRemoteRecords: this.remote !== undefined && this.log.config.isTiered && this.leaderEpoch > 0,
+      isSoleReplica: this.#registration.replicas.length === 1,
+      hasKeptLog: this.log.latestEpoch !== null || this.log.stagedEndOffset > 0,
+    });
     const startsEpoch = isElected && !this.isAwaitingHistory;
     const epochStartOffset = startsEpoch ? this.log.startLeaderEpoch(this.leaderEpoch) : this.log.stagedEndOffset;
     this.#leadership.apply(this.#registration, epochStartOffset, isNewLeader);
