@@ -14,6 +14,9 @@ const COMMANDS = '`skarab replicate` commands fail.';
 export const FORMAT_ROWS: Readonly<Record<FormatId, readonly [place: string, ifNewer: string]>> = {
   'log-sizes': ['`.skarab_logs` in a log directory; field', NODE],
   'opening-time': ['`.skarab_opened` in a log directory; prefix', NODE],
+  'missing-records': ['`missing-records` in the directory of a damaged log; field', NODE],
+  'known-directories': ['`.skarab_directories` in the metadata log directory; field', NODE],
+  'repair-report': ['a tagged field of DescribeLogDirs; field', 'The broker counts as unreachable for repairs.'],
   'committed-offset': ['`committed-offset` beside the metadata log; prefix', NODE],
   'advertised-addresses': ['`advertised-addresses` in a log directory; prefix', CACHE],
   'segment-manifest': ["Aiven's manifest with our checksums; field of the manifest, and of `crc32c`", 'Reads of the segment, audits and rebuilds fail.'],

@@ -157,8 +157,9 @@ describe('checkpoints', () => {
     await manager.close(5);
     for (const suffix of ['.log', '.index', '.timeindex'])
       fixture.storage.delete(`/a/t-0/${segmentFileName(0, suffix)}`);
+    fixture.storage.replaceFile('/a/t-0/leader-epoch-checkpoint', Buffer.from('0\n1\n0 1\n'));
     fixture.storage.replaceFile('/a/.kafka_cleanshutdown', Buffer.from('{"version":0,"brokerEpoch":6}'));
-    assert.equal((await fixture.open()).get(at('t'))!.hasMissingRecords, false);
+    assert.equal((await fixture.open()).get(at('t'))!.damage, null);
   });
 
   test('quarantines old segments that have been restored beside the one that replaced them', async () => {

@@ -69,6 +69,7 @@ export {
   LeaderRecoveryState,
   NO_LEADER,
   type PartitionRegistration,
+  replicaDirectory,
 } from './core/registration/partition-registration.ts';
 export { MetadataStateMachine } from './core/state-machine.ts';
 export { readBootstrap } from './host/bootstrap-file.ts';

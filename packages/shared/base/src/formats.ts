@@ -7,6 +7,9 @@
 export const FORMATS = {
   'log-sizes': { title: 'log sizes', version: 0 },
   'opening-time': { title: 'opening time', version: 1 },
+  'missing-records': { title: 'missing records', version: 1 },
+  'known-directories': { title: 'known directories', version: 1 },
+  'repair-report': { title: 'repair report', version: 1 },
   'committed-offset': { title: 'committed metadata offset', version: 1 },
   'advertised-addresses': { title: 'advertised addresses', version: 1 },
   'segment-manifest': { title: 'segment manifest', version: 1 },

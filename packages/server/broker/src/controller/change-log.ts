@@ -123,7 +123,8 @@ const changes: { readonly [M in ControllerMethodName]?: Change<M> } = {
         partitionResult
           .filter(isDone)
           .map(
-            ({ partitionId }) => `${topic}-${partitionId}${electionType === ElectionType.UNCLEAN ? ' (unclean)' : ''}`,
+            ({ partitionId }) =>
+              `${topic}-${partitionId}${electionType === ElectionType.PREFERRED ? '' : ' (unclean)'}`,
           ),
       ),
   },

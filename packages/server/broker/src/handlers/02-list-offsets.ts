@@ -77,6 +77,8 @@ export function listOffsetsHandler(deps: ListOffsetsDependencies): HandlerOf<typ
     api: listOffsetsApi,
     handle: async (context, request) => {
       context.needDecisions('DESCRIBE', 'TOPIC', () => request.topics.map(({ name }) => name));
+      // Unlike in Kafka, a follower needs no ACL on the topic, just as for its fetches.
+      const isFollower = request.replicaId >= 0 && context.isAuthorizedForCluster('CLUSTER_ACTION', 'if allowed');
       const duplicates = duplicatePartitions(request);
       const remote = new RemoteSearches(request.timeoutMs > 0 ? request.timeoutMs : remoteTimeoutMs(), clock);
 
@@ -84,7 +86,7 @@ export function listOffsetsHandler(deps: ListOffsetsDependencies): HandlerOf<typ
         name: string,
         requested: ListOffsetsPartition,
       ): ListOffsetsPartitionResponse | Promise<ListOffsetsPartitionResponse> => {
-        if (!context.isAuthorized('DESCRIBE', 'TOPIC', name))
+        if (!isFollower && !context.isAuthorized('DESCRIBE', 'TOPIC', name))
           return failed(requested, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
         if (duplicates.has(name, requested.partitionIndex)) return failed(requested, ErrorCode.INVALID_REQUEST);
         if (metadata.topic(name)?.partitions[requested.partitionIndex] === undefined)

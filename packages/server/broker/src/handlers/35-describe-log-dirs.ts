@@ -2,7 +2,7 @@
  * DescribeLogDirs (35), versions 1-5: returns the replicas in each log directory, with their size and lag (KIP-113).
  *
  * v2 flexible; v3 top-level error; v4 KIP-827 total and usable bytes; v5 KIP-1066 cordoned directories. A rebalancer
- * can also request the broker's load counters, in a tagged field that only Skarab knows.
+ * can also request the broker's load counters, and a repair its damaged replicas, in tagged fields that only Skarab knows.
  */
 import { getOrInsert } from '@skarab/base';
 import type { LogManager, PartitionLog } from '@skarab/log';
@@ -16,6 +16,7 @@ import {
   newDescribeLogDirsResult,
 } from '@skarab/protocol';
 import { asksForLoad, BROKER_COUNTERS, PARTITION_COUNTERS, writeCounters } from '@skarab/protocol/load-report';
+import { asksForRepairReport, type RepairReport, writeRepairReport } from '@skarab/protocol/repair';
 import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { ReplicaSet } from '../replica/replica-set.ts';
 import { PartitionNames } from './partition-names.ts';
@@ -25,6 +26,7 @@ interface DescribeLogDirsDependencies {
   readonly replicas: ReplicaSet;
   /** True for directories that accept no new replicas. */
   readonly isCordoned: (directory: string) => boolean;
+  readonly repairReport: () => RepairReport;
   readonly counters: () => Readonly<Record<(typeof BROKER_COUNTERS)[number], number>>;
 }
 
@@ -34,13 +36,16 @@ export function describeLogDirsHandler(deps: DescribeLogDirsDependencies): Handl
   return {
     api: describeLogDirsApi,
     handle: (context, request) => {
-      if (!context.isAuthorizedForCluster('DESCRIBE'))
+      const isRepair = asksForRepairReport(request);
+      const isBroker = isRepair && context.isAuthorizedForCluster('CLUSTER_ACTION', 'if allowed');
+      if (!isBroker && !context.isAuthorizedForCluster('DESCRIBE'))
         return newDescribeLogDirsResponse({ errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED });
       const isRequested = filterOf(request);
       const hasLoad = asksForLoad(request);
       return newDescribeLogDirsResponse({
         results: deps.logs.directories.describe().map(({ path }) => describe(deps, path, isRequested, hasLoad)),
         ...(hasLoad && { unknownTaggedFields: writeCounters(BROKER_COUNTERS, deps.counters()) }),
+        ...(isRepair && writeRepairReport(deps.repairReport())),
       });
     },
     failure: (_request, errorCode) => newDescribeLogDirsResponse({ errorCode }),

@@ -36,7 +36,7 @@ export function addReplicaMetrics(
   metrics.gauge(
     'kafka_server_replicamanager_offlinereplicacount',
     'Replicas in failed log directories, or with missing records (OfflineReplicaCount).',
-    () => [...replicas.all()].filter(({ isOffline }) => isOffline).length + replication.manager.missing.length,
+    () => [...replicas.all()].filter(({ isOffline }) => isOffline).length + replication.repair.damaged.length,
   );
 
   counted(

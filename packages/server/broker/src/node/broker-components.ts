@@ -62,7 +62,6 @@ async function withReplicas(options: BrokerOptions, loaded: BrokerLogs): Promise
 
   const replication = new BrokerReplication({
     ...loaded,
-    isNewNode: options.isNewNode,
     config,
     controller,
     requests,

@@ -11,23 +11,18 @@ import {
   type TopicConfig,
 } from '@skarab/config';
 import { buildCleanerSettings, LogManager, type PartitionLog } from '@skarab/log';
-import type { MetadataImage, TopicsImage } from '@skarab/metadata';
+import { isReservedDirectory, type MetadataImage, replicaDirectory, type TopicsImage } from '@skarab/metadata';
 import type { Storage } from '@skarab/storage';
 import { buildLogSettings, buildMaintenanceIntervals } from '../config/log-settings.ts';
 import { applyBrokerConfigs } from '../metadata/dynamic-config-publisher.ts';
 import { canBeTiered } from '../metadata/internal-topics.ts';
 import { MetadataCache } from '../metadata/metadata-cache.ts';
-import {
-  assignedDirectory,
-  findShortenedReplicas,
-  lacksCommittedLog,
-  type ShortenedReplica,
-} from '../replica/missing-logs.ts';
+import { type DamagedReplica, findDamagedReplicas, isEligible } from '../repair/damaged-replica.ts';
 import { KEEP_ALL } from '../tiering/metadata-topic-rules.ts';
 import { type CurrentMetadataOptions, currentMetadata } from './current-metadata.ts';
 import type { NodeIdentity } from './node-identity.ts';
 
-interface BrokerLogsOptions extends CurrentMetadataOptions, Pick<NodeIdentity, 'failedDirectories'> {
+interface BrokerLogsOptions extends CurrentMetadataOptions, Pick<NodeIdentity, 'failedDirectories' | 'hasAllDisks'> {
   readonly storage: Storage;
   readonly dataClock?: Clock;
   readonly random: Random;
@@ -46,7 +41,7 @@ export interface BrokerLogs {
    * count as clean.
    */
   readonly hasLostLogs: boolean;
-  readonly shortened: readonly ShortenedReplica[];
+  readonly damaged: readonly DamagedReplica[];
 }
 
 const TIERED = 'remote.storage.enable';
@@ -93,7 +88,10 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
     logger: logger.child({ component: 'log' }),
     configFor: topicConfig,
     isStray: (log) => registrationOf(log)?.replicas.includes(nodeId) !== true,
-    isAssigned: (log, id) => [id, undefined].includes(assignedDirectory(registrationOf(log)!, nodeId)),
+    isAssigned: (log, id) => {
+      const assigned = replicaDirectory(registrationOf(log)!, nodeId)!;
+      return assigned === id || isReservedDirectory(assigned);
+    },
     settings: buildLogSettings(config.current),
     intervals: buildMaintenanceIntervals(config.current),
     cleaner: buildCleanerSettings((name) => config.current.get(name)),
@@ -103,15 +101,12 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
     },
   });
 
-  const { topics } = metadata.newestImage;
-  const shortened = findShortenedReplicas(topics, logs, nodeId);
-  for (const one of shortened) {
-    logger.error({ ...one }, 'a log has lost committed records since its clean shutdown');
-    logs.get(one)?.rememberLostEnd(one.committedOffset);
-  }
-
-  const hasLostLogs = shortened.length > 0 || lacksCommittedLog(topics, logs, nodeId);
-  return { metadata, logs, topicConfig, hasLostLogs, shortened };
+  const damaged = findDamagedReplicas(metadata.newestImage.topics, { ...options, nodeId, logs });
+  // A damaged log gets no changes of its configuration, so it must not delete records until it is repaired.
+  for (const replica of damaged)
+    logs.updateConfig(replica, { ...topicConfig(replica.topic), delete: false, compact: false });
+  const hasLostLogs = damaged.some(({ registration }) => isEligible(registration, nodeId));
+  return { metadata, logs, topicConfig, hasLostLogs, damaged };
 }
 
 /**

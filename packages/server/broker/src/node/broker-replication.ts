@@ -6,17 +6,19 @@ import type { Clock, Logger } from '@skarab/base';
 import type { BrokerConfig, DynamicBrokerConfig, TopicConfig } from '@skarab/config';
 import type { Address } from '@skarab/connections';
 import type { LogListener, LogManager, PartitionLog } from '@skarab/log';
-import type { ControllerApi } from '@skarab/metadata';
+import { type ControllerApi, LOST_DIRECTORY } from '@skarab/metadata';
 import type { FrameMemory } from '@skarab/protocol';
 import type { BrokerRequests } from '../controller/broker-requests.ts';
 import { FetcherHost } from '../fetcher/fetcher-host.ts';
 import { FetcherManager } from '../fetcher/fetcher-manager.ts';
 import type { BrokerLifecycle } from '../lifecycle/broker-lifecycle.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
+import type { DamagedReplica } from '../repair/damaged-replica.ts';
+import { RepairPeers } from '../repair/repair-peers.ts';
+import { ReplicaRepair } from '../repair/replica-repair.ts';
 import { AlterPartitionManager } from '../replica/alter-partition-manager.ts';
 import { DirectoryAssignments } from '../replica/directory-assignments.ts';
 import { DirectoryMover } from '../replica/directory-mover.ts';
-import type { ShortenedReplica } from '../replica/missing-logs.ts';
 import { ReplicaManager } from '../replica/replica-manager.ts';
 import { ReplicaSet } from '../replica/replica-set.ts';
 import type { IsrUpdate, ReplicationEnvironment } from '../replica/replication-environment.ts';
@@ -30,9 +32,7 @@ interface BrokerReplicationOptions {
   readonly metadata: MetadataCache;
   readonly logs: LogManager;
   readonly topicConfig: (topic: string) => TopicConfig;
-  /** See `NodeIdentity`. */
-  readonly isNewNode: boolean;
-  readonly shortened: readonly ShortenedReplica[];
+  readonly damaged: readonly DamagedReplica[];
   readonly controller: ControllerApi;
   readonly requests: BrokerRequests;
   readonly lifecycle: BrokerLifecycle;
@@ -49,10 +49,13 @@ interface BrokerReplicationOptions {
 const MAX_IN_FLIGHT = 2;
 /** The first AlterPartition version in which proposed ISRs contain broker epochs (KIP-903). */
 const ALTER_PARTITION_VERSION = 3;
+/** A broker that hangs delays the next attempt of all repairs by this long. */
+const REPAIR_TIMEOUT_MS = 10_000;
 
 export class BrokerReplication implements LogListener {
   readonly replicas = new ReplicaSet();
   readonly manager: ReplicaManager;
+  readonly repair: ReplicaRepair;
   readonly quotas: ReplicationQuotas;
   readonly mover: DirectoryMover;
   /** Counts the ISR expansions, the ISR shrinks and the failed ISR updates. */
@@ -102,10 +105,10 @@ export class BrokerReplication implements LogListener {
       createFetcher: (leaderId, fetcherId) => this.#createFetcher(leaderId, fetcherId),
     });
 
+    this.repair = this.#createRepair();
     this.manager = new ReplicaManager({
       nodeId,
-      isReplacement: options.isNewNode,
-      shortened: options.shortened,
+      repair: this.repair,
       environment: this.#environment(),
       fetchers: this.#fetchers,
       isShuttingDown: () => lifecycle.state === 'shuttingDown',
@@ -130,14 +133,16 @@ export class BrokerReplication implements LogListener {
     return this.#fetchers.minFetchRate;
   }
 
-  /** Starts checking periodically for lagging followers. */
+  /** Starts checking periodically for lagging followers, and repairing damaged replicas. */
   start(): void {
     this.manager.start();
+    this.repair.start();
   }
 
   /** Stops fetching from leaders and proposing ISR changes. */
   stop(): void {
     this.manager.stop();
+    this.repair.stop();
     this.#fetchers.stop();
     this.#proposals.stop();
   }
@@ -189,6 +194,28 @@ export class BrokerReplication implements LogListener {
         this.isrUpdates[update]++;
       },
     };
+  }
+
+  #createRepair(): ReplicaRepair {
+    const { config, interNodeChannels, controller, topicConfig, logger } = this.#options;
+    const { nodeId } = config.current;
+    const purpose = {
+      clientId: `broker-${nodeId}-repair`,
+      maxInFlight: MAX_IN_FLIGHT,
+      reconnect: { initialMs: 0, maxMs: 0 },
+      requestTimeoutMs: REPAIR_TIMEOUT_MS,
+    };
+    const channels = interNodeChannels.channels(purpose, (brokerId) => this.#addressOf(brokerId));
+
+    return new ReplicaRepair({
+      ...this.#options,
+      environment: this.#environment(),
+      replicas: this.replicas,
+      peers: new RepairPeers(nodeId, channels, controller, logger),
+      configFor: topicConfig,
+      reportAsLost: ({ topicId, partition }) => this.#assignments.assign({ topicId, index: partition }, LOST_DIRECTORY),
+      onRepaired: (replica) => this.manager.apply(replica),
+    });
   }
 
   #createFetcher(leaderId: number, fetcherId: number): FetcherHost {

@@ -70,7 +70,7 @@ export class BrokerServer {
 
   /** The replicas that stay offline because their records are missing. `replicas` does not include them. */
   get missingReplicas(): LocalReplica[] {
-    return this.#components.replication.manager.missing;
+    return this.#components.replication.repair.damaged;
   }
 
   /** The reason why this broker does not serve clients now; undefined if it serves them. */

@@ -22,7 +22,7 @@ async function isNewIn(directory: string): Promise<boolean> {
   };
   const config = BrokerConfig.fromProperties(new Map(Object.entries(properties)));
   const environment = { storage, clock: new ManualClock(0), random: seededRandom(1) };
-  return (await identifyDirectories(environment, config)).isNewNode;
+  return (await identifyDirectories(environment, config)).hasAllDisks;
 }
 
 test('takes a node for a replacement only if an operator has formatted it, and not the launcher of its host', async () => {

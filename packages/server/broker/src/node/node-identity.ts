@@ -27,6 +27,7 @@ import {
 import { isReservedDirectory, NO_BOOTSTRAP_RECORDS, readBootstrap } from '@skarab/metadata';
 import { markLogAsLost, raftLogDirectory } from '@skarab/raft';
 import type { Storage } from '@skarab/storage';
+import { trackDirectories } from './known-directories.ts';
 import { checkKnownFormats } from './known-formats.ts';
 
 export interface NodeIdentity {
@@ -35,8 +36,8 @@ export interface NodeIdentity {
   readonly directoryIds: ReadonlyMap<string, Uuid>;
   /** The log directories that cannot be read, by path. */
   readonly failedDirectories: ReadonlyMap<string, StorageError>;
-  /** True if an operator has formatted all directories, and no process has run on any of them since. */
-  readonly isNewNode: boolean;
+  /** True if the broker has every directory that it has had since it was formatted. No missing log can then reappear. */
+  readonly hasAllDisks: boolean;
 }
 
 interface IdentityEnvironment {
@@ -89,7 +90,9 @@ export async function identifyDirectories(
   const directoryIds = new Map<string, Uuid>();
   for (const [directory, properties] of found)
     directoryIds.set(directory, properties.directoryId ?? (await assignId(environment, directory, properties)));
-  return { clusterId, directoryIds, failedDirectories, isNewNode: isNewNode && failedDirectories.size === 0 };
+  const isFirstStart = isNewNode && failedDirectories.size === 0 && config.processRoles.has('broker');
+  const hasAllDisks = await trackDirectories(storage, config.metadataLogDir, [...directoryIds.values()], isFirstStart);
+  return { clusterId, directoryIds, failedDirectories, hasAllDisks };
 }
 
 function readProperties(storage: Storage, directory: string): MetaProperties {

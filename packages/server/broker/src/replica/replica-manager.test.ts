@@ -9,7 +9,6 @@ test('notifies partitions of changed brokers, even if no topic changes', () => {
   let calls = 0;
   const partition = { onBrokersChanged: () => calls++ };
   const manager = new ReplicaManager({
-    shortened: [],
     replicas: { all: () => [partition, partition] },
   } as unknown as ReplicaManagerOptions);
   for (const step of manager.stepsOf({ topics: null, cluster: null })) step();
@@ -26,7 +25,7 @@ test('creates a log as new only if the replica cannot be in an offline directory
   const isNew = (directory: string, leaderEpoch: number, isr: number[], hasCopy = false): boolean | undefined => {
     let options: CreateLogOptions | undefined;
     const manager = new ReplicaManager({
-      shortened: [],
+      repair: { update: () => false },
       nodeId: 1,
       replicas: { get: () => undefined },
       logs: {

@@ -5,7 +5,7 @@
  * Large changes, such as a topic with a thousand partitions, are applied in slices that yield to the event loop.
  * Source: kafka.server.ReplicaManager.applyDelta.
  */
-import { type Clock, getOrInsert, type Logger, StorageError, type Timer } from '@skarab/base';
+import { type Clock, type Logger, partitionName, StorageError, type Timer } from '@skarab/base';
 import type { TopicConfig } from '@skarab/config';
 import type { LogManager, PartitionLog } from '@skarab/log';
 import {
@@ -16,14 +16,10 @@ import {
   localReplicaChanges,
   type MetadataDelta,
   NO_LEADER,
+  replicaDirectory,
   UNASSIGNED_DIRECTORY,
 } from '@skarab/metadata';
-import {
-  hasGapThatOthersMayFill,
-  isDamagedLastCopy,
-  isLastCopyOnMissingDisk,
-  type ShortenedReplica,
-} from './missing-logs.ts';
+import type { ReplicaRepair } from '../repair/replica-repair.ts';
 import { Partition } from './partition.ts';
 import type { ReplicaSet } from './replica-set.ts';
 import type { ReplicationEnvironment } from './replication-environment.ts';
@@ -48,11 +44,7 @@ export interface FollowerFetchers {
 
 export interface ReplicaManagerOptions {
   readonly nodeId: number;
-  /**
-   * True if all of the node's directories were freshly formatted before this start. In that case, none of its earlier
-   * logs can reappear.
-   */
-  readonly isReplacement: boolean;
+  readonly repair: ReplicaRepair;
   readonly environment: ReplicationEnvironment;
   readonly fetchers: FollowerFetchers;
   readonly quotas: ReplicationQuotas;
@@ -66,7 +58,6 @@ export interface ReplicaManagerOptions {
    * or no directory.
    */
   readonly onDirectoryChosen: (partition: Pick<Partition, 'topicId' | 'index'>, directoryId: string) => void;
-  readonly shortened: readonly ShortenedReplica[];
   /**
    * Called when a future log is found at startup. Such a log is left over from a move between log directories that a
    * restart interrupted.
@@ -78,33 +69,15 @@ export interface ReplicaManagerOptions {
 
 /** Longest time that one slice of changes may block the event loop. */
 const SLICE_MS = 4;
-const REMEDIES =
-  'Or elect another replica with kafka-leader-election.sh --election-type unclean. If there is none, set ' +
-  'unclean.leader.election.enable=true for the topic to give up the missing records';
-const MISSING_DISK =
-  'a partition stays offline because its last complete copy is on a disk that this node no longer has. ' +
-  `Mount that disk and restart the node. ${REMEDIES}`;
-const DAMAGED_LOG =
-  'a partition stays offline because its last complete copy has lost records. ' +
-  `Restore its files and restart the node. ${REMEDIES}`;
-const LOG_WITH_GAP =
-  'a replica stays offline because its log has lost records that may still exist elsewhere. Stop the node. If another ' +
-  'replica has them, move the directory of this one out of the log directory. If you have restored the files, or give up ' +
-  'those records on all replicas, delete the file missing-records in it. See "Missing segments" in docs/data-safety.md';
 
 export class ReplicaManager {
   readonly #options: ReplicaManagerOptions;
   /** Maps a topic name to its partition listener. Only the coordinators' internal topics have a listener. */
   readonly #listeners = new Map<string, PartitionListener>();
-  /** The replicas that stay offline because their records are missing, by topic and partition. */
-  readonly #missing = new Map<string, Map<number, LocalReplica>>();
-  /** The replicas that have lost committed records and have no `Partition` object yet, as `topicId:partition`. */
-  readonly #shortened: Set<string>;
   #isrTimer: Timer | undefined;
 
   constructor(options: ReplicaManagerOptions) {
     this.#options = options;
-    this.#shortened = new Set(options.shortened.map(({ topicId, partition }) => `${topicId}:${partition}`));
   }
 
   /** Starts checking periodically for lagging followers. */
@@ -118,11 +91,6 @@ export class ReplicaManager {
 
   stop(): void {
     this.#isrTimer?.cancel();
-  }
-
-  /** The replicas that stay offline because their records are missing. */
-  get missing(): LocalReplica[] {
-    return [...this.#missing.values()].flatMap((partitions) => [...partitions.values()]);
   }
 
   /** Registers the listener for the partitions of a topic. */
@@ -139,7 +107,7 @@ export class ReplicaManager {
     if (topics !== null) {
       const { deletes, leaders, followers } = localReplicaChanges(topics, this.#options.nodeId);
       for (const partition of deletes) steps.push(() => this.#remove(partition));
-      for (const replica of [...leaders, ...followers]) steps.push(() => this.#apply(replica));
+      for (const replica of [...leaders, ...followers]) steps.push(() => this.apply(replica));
     }
     // Recheck all partitions when brokers change. With many partitions, the metadata update that fences a broker may
     // come after the updates that remove the broker from the ISRs.
@@ -165,11 +133,12 @@ export class ReplicaManager {
    * starts retention and compaction, because all other logs now have their topic's configuration.
    */
   onFirstMetadata(): void {
-    const { logs, replicas } = this.#options;
+    const { logs, replicas, repair } = this.#options;
+    repair.forgetRemoved();
+    const damaged = new Set(repair.damaged.map(partitionName));
     for (const log of logs.logs()) {
       const { topic, partition } = log.topicPartition;
-      const hasReplica =
-        replicas.get(topic, partition) !== undefined || this.#missing.get(topic)?.has(partition) === true;
+      const hasReplica = replicas.get(topic, partition) !== undefined || damaged.has(log.name);
       if (hasReplica || !logs.isOnline(log.logDir)) continue;
       try {
         logs.setAsideStray(log);
@@ -201,13 +170,12 @@ export class ReplicaManager {
       logs.updateConfig(partition.log.topicPartition, config);
       partition.minInsyncReplicas = config.minInsyncReplicas;
     }
-    if (!config.uncleanLeaderElectionEnable) return;
-    for (const replica of [...(this.#missing.get(topic)?.values() ?? [])]) this.#apply(replica);
   }
 
   /** Code path: metadata-record, step 9 — creates, leads, follows or removes the partition. */
-  #apply(replica: LocalReplica): void {
-    const { replicas, nodeId, logger } = this.#options;
+  apply(replica: LocalReplica): void {
+    const { replicas, repair, nodeId, logger } = this.#options;
+    if (repair.update(replica)) return;
     const known = replicas.get(replica.topic, replica.partition);
     try {
       if (known === undefined) this.#create(replica);
@@ -232,6 +200,11 @@ export class ReplicaManager {
     if (partition.isLeader && (!wasLeader || isNewEpoch)) listener?.onElected?.(partition);
     else if (wasLeader && !partition.isLeader) listener?.onResigned?.(partition);
     this.#fetch(partition, isNewEpoch);
+
+    // The report of a lost replica may have reached the controller only after the repair.
+    const { nodeId, logs, onDirectoryChosen } = this.#options;
+    if (replicaDirectory(registration, nodeId) === LOST_DIRECTORY && !partition.isOffline)
+      onDirectoryChosen(partition, logs.directoryId(partition.log.logDir) ?? UNASSIGNED_DIRECTORY);
   }
 
   /**
@@ -254,13 +227,10 @@ export class ReplicaManager {
     const found = logs.get({ topic, partition: index });
     // The topic was deleted and recreated while this broker was down.
     if (found !== undefined && found.topicId !== null && found.topicId !== topicId) logs.setAsideStray(found);
-    if (this.#waitsForRecords(replica)) return;
 
-    this.#shortened.delete(`${topicId}:${index}`);
     const isNew = this.#isCertainlyNew(replica, assigned);
     const log = logs.getOrCreate({ topic, partition: index }, { topicId, directory, isNew });
     log.assignTopicId(topicId);
-    log.acceptMissingRecords();
 
     const config = configFor(topic);
     // A log that was loaded at startup may have an outdated configuration.
@@ -273,46 +243,12 @@ export class ReplicaManager {
     const chosen = logs.directoryId(log.logDir);
     if (chosen !== null && chosen !== assigned) onDirectoryChosen(partition, chosen);
     const future = logs.getFuture(log.topicPartition);
-    if (future?.assignTopicId(topicId) === true && !future.hasMissingRecords) onFutureFound(partition, future);
-    else logs.moves.delete(log.topicPartition);
+    if (future?.assignTopicId(topicId) === true && future.damage?.gaps[0] === undefined) {
+      future.clearDamage();
+      onFutureFound(partition, future);
+    } else logs.moves.delete(log.topicPartition);
     if (partition.isLeader) listener?.onElected?.(partition);
     this.#fetch(partition, true);
-  }
-
-  /**
-   * Returns true if a replica must stay offline because its log has lost records. If it became the leader, its
-   * incomplete log would replace the committed records on other replicas.
-   */
-  #waitsForRecords(replica: LocalReplica): boolean {
-    const { logs, nodeId, isReplacement, environment, configFor, onDirectoryChosen, logger } = this.#options;
-    const { topic, topicId, partition } = replica;
-    const wasWaiting = this.#forgetMissing(replica);
-    const hasGap = hasGapThatOthersMayFill(replica, logs);
-    const isDamaged =
-      hasGap || isDamagedLastCopy(replica, logs, nodeId, this.#shortened.has(`${topicId}:${partition}`));
-    if (!isDamaged && !isLastCopyOnMissingDisk(replica, logs, nodeId)) return false;
-
-    // If another replica is alive, an unclean election should choose that replica, because it still has its log.
-    const hasOtherLiveReplica = replica.registration.replicas.some(
-      (id) => id !== nodeId && environment.aliveBrokerEpoch(id) !== undefined,
-    );
-    if (!hasGap && (isReplacement || (configFor(topic).uncleanLeaderElectionEnable && !hasOtherLiveReplica))) {
-      logger.warn({ topic, partition }, 'the last complete copy of a partition is lost, starting without its records');
-      return false;
-    }
-    getOrInsert(this.#missing, topic, () => new Map()).set(partition, replica);
-    if (wasWaiting) return true;
-    logger.error({ topic, partition }, hasGap ? LOG_WITH_GAP : isDamaged ? DAMAGED_LOG : MISSING_DISK);
-    // Assigning the LOST directory tells the controller that the replica is offline, even after this broker restarts.
-    if (isDamaged) onDirectoryChosen({ topicId, index: partition }, LOST_DIRECTORY);
-    return true;
-  }
-
-  #forgetMissing({ topic, partition }: LocalPartition): boolean {
-    const partitions = this.#missing.get(topic);
-    const wasMissing = partitions?.delete(partition) === true;
-    if (partitions?.size === 0) this.#missing.delete(topic);
-    return wasMissing;
   }
 
   /**
@@ -330,14 +266,14 @@ export class ReplicaManager {
   #remove(removed: LocalPartition): void {
     const { replicas, logs, logger } = this.#options;
     const { topic, partition: index } = removed;
-    const wasMissing = this.#forgetMissing(removed);
+    const wasDamaged = this.#options.repair.forget(removed);
     const partition = replicas.get(topic, index);
     if (partition !== undefined) {
       replicas.remove(partition);
       this.#options.fetchers.unfollow(partition);
       this.#listeners.get(topic)?.onResigned?.(partition);
       partition.close();
-    } else if (!wasMissing) return;
+    } else if (!wasDamaged) return;
 
     try {
       logs.delete({ topic, partition: index });

@@ -105,7 +105,7 @@ export class ClusterBroker {
     const server = await BrokerServer.create({
       clusterId,
       failedDirectories: new Map(),
-      isNewNode: false,
+      hasAllDisks: false,
       config,
       storage: storage.openForProcess(),
       objectStore: this.#options.objectStore(clock),

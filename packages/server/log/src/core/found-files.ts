@@ -15,6 +15,8 @@ export interface FoundFiles {
   readonly logStartOffset: number;
   /** From `recovery-point-offset-checkpoint`; 0 if missing. */
   readonly recoveryPoint: number;
+  /** From `replication-offset-checkpoint`; 0 if missing. Undefined for a log without checkpoints: the metadata log. */
+  readonly highWatermark: number | undefined;
   /** The log's sizes at the last clean shutdown. Undefined unless Skarab has shut the log down cleanly. */
   readonly summary: LogSummary | undefined;
   /** True if the log has been compacted or may have been, whatever the topic's configuration is now. */

@@ -467,7 +467,7 @@ describe('after a crash during compaction', () => {
   });
 });
 
-test('treats a topic ID that a power loss has truncated as unknown, and rejects a damaged one', () => {
+test('treats a topic ID that a power loss has truncated as unknown, and rejects a newer version', () => {
   const fixture = new LogFixture();
   const topicId = 'AAAAAAAAAAAAAAAAAAAAAQ';
   fixture.open({ topicId }).abandon();

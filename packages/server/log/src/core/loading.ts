@@ -31,7 +31,7 @@ import { openSegment } from './found-files.ts';
 import { finishSwaps } from './interrupted-swaps.ts';
 import { type LoadOptions, recover, recoverOne, truncateIncompleteTail } from './log-recovery.ts';
 import type { LogState } from './log-state.ts';
-import { checkIndexesHaveSegments, checkSize } from './missing-records.ts';
+import { assessLog, inspectFiles } from './missing-records.ts';
 import { rebuildProducers } from './producer-rebuild.ts';
 import { Quarantine } from './quarantine.ts';
 import { createSegment, deleteSnapshotsLater, removeSegments } from './rolling.ts';
@@ -46,27 +46,31 @@ import { isIntact, unlessCorrupt } from './unless-corrupt.ts';
  */
 export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   const damaged = new Quarantine(state, 'recovery found a damaged or missing batch before them');
-  checkIndexesHaveSegments(state, options);
+  const expected = inspectFiles(state, options);
   yield* openSegments(state, finishSwaps(state, options.fileNames), options, damaged);
-  const recoveryPoint = yield* recoverRecords(state, options, damaged);
+  const { recoveryPoint, hasLostBatches } = yield* recoverRecords(state, options, damaged);
   restoreOffsets(state, options, recoveryPoint);
-  checkSize(state, options);
+  assessLog(state, options, expected, hasLostBatches);
   restoreProducers(state, options);
 }
 
-/** Returns the recovery point that could be trusted. */
-function* recoverRecords(state: LogState, options: LoadOptions, damaged: Quarantine): Steps<number> {
+interface Recovery {
+  /** The recovery point that could be trusted. */
+  readonly recoveryPoint: number;
+  readonly hasLostBatches: boolean;
+}
+
+function* recoverRecords(state: LogState, options: LoadOptions, damaged: Quarantine): Steps<Recovery> {
   const { segments, epochs } = state;
   if (segments.sizeInBytes > (options.summary?.logBytes ?? Number.POSITIVE_INFINITY)) quarantineCoveredSegments(state);
   if (options.mayHaveLostPower && hasLostProducers(state, options)) epochs.clear();
   if (options.isClean) {
     yield* truncateIncompleteTail(state, options, damaged);
-    return options.recoveryPoint;
+    return { recoveryPoint: options.recoveryPoint, hasLostBatches: false };
   }
 
   const recoveryPoint = isRecoveryPointStale(state, options.recoveryPoint) ? 0 : options.recoveryPoint;
-  yield* recover(state, { ...options, recoveryPoint }, damaged);
-  return recoveryPoint;
+  return { recoveryPoint, hasLostBatches: yield* recover(state, { ...options, recoveryPoint }, damaged) };
 }
 
 function restoreOffsets(state: LogState, options: LoadOptions, recoveryPoint: number): void {

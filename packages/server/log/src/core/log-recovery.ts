@@ -9,14 +9,18 @@ import type { Quarantine } from './quarantine.ts';
 import { deleteSnapshotLater, deleteSnapshotsLater, removeSegments } from './rolling.ts';
 import { isTornWrite, type RecoveredSegment, recoverSegment } from './segment-recovery.ts';
 import type { Steps } from './steps.ts';
+import { unlessCorrupt } from './unless-corrupt.ts';
 
 export interface LoadOptions extends FoundFiles {
   /** Called before each segment is recovered, with the number of remaining segments. */
   readonly onProgress?: (segmentsLeft: number) => void;
 }
 
-/** Recovers the segments that may not be durable. Quarantines everything after the first damaged or missing batch. */
-export function* recover(state: LogState, options: LoadOptions, damaged: Quarantine): Steps<void> {
+/**
+ * Recovers the segments that may not be durable. Quarantines everything after the first damaged or missing batch.
+ * Returns true if that was more than a torn write.
+ */
+export function* recover(state: LogState, options: LoadOptions, damaged: Quarantine): Steps<boolean> {
   const { recoveryPoint, logStartOffset, onProgress } = options;
   const { segments, environment } = state;
   let wasCompacted = options.wasCompacted || state.config.compact;
@@ -25,7 +29,7 @@ export function* recover(state: LogState, options: LoadOptions, damaged: Quarant
   for (const [index, segment] of unflushed.entries()) {
     onProgress?.(unflushed.length - index);
     const later = unflushed.slice(index + 1);
-    const { removedBytes, isSparse } = yield* recoverOrEmpty(state, segment, {
+    const { removedBytes, isSparse, hasLostBatches } = yield* recoverOrEmpty(state, segment, {
       logStartOffset,
       isLast: later.length === 0,
       damaged,
@@ -41,15 +45,14 @@ export function* recover(state: LogState, options: LoadOptions, damaged: Quarant
     damaged.take(later);
     deleteSnapshotsLater(state, later);
     removeSegments(state, later.toReversed());
-    return;
+    return hasLostBatches || later.length > 0;
   }
+  return false;
 }
 
 /**
  * Removes an incomplete batch from the end of a cleanly closed log, so that new batches are not appended after it. Such
  * a batch exists if the files were truncated or copied incompletely.
- *
- * @throws CorruptDataError if the end of the log is unreadable.
  */
 export function* truncateIncompleteTail(
   state: LogState,
@@ -59,8 +62,8 @@ export function* truncateIncompleteTail(
   const { segments, environment } = state;
   if (segments.isEmpty) return;
   const { active } = segments;
-  if (active.readTail().end === active.size) return;
-  const { removedBytes } = yield* recoverOne(state, active, { logStartOffset, isLast: true, damaged });
+  if (unlessCorrupt(() => active.readTail().end === active.size, false)) return;
+  const { removedBytes } = yield* recoverOrEmpty(state, active, { logStartOffset, isLast: true, damaged });
   environment.logger.warn(
     { log: state.name, baseOffset: active.baseOffset, removedBytes },
     'truncated incomplete batch at the end of a cleanly closed log',
@@ -93,11 +96,11 @@ function* recoverOrEmpty(state: LogState, segment: LogSegment, options: SegmentO
     segment.resetIndexes();
     segment.writeIndexes();
     segment.truncateFile(0, clock.nowMs());
-    return { removedBytes: size, isSparse: false };
+    return { removedBytes: size, isSparse: false, hasLostBatches: true };
   }
 }
 
-type Recovered = Pick<RecoveredSegment, 'removedBytes' | 'isSparse'>;
+type Recovered = Pick<RecoveredSegment, 'removedBytes' | 'isSparse'> & { readonly hasLostBatches: boolean };
 
 interface SegmentOptions {
   readonly logStartOffset: number;
@@ -118,8 +121,12 @@ export function* recoverOne(
   const { indexIntervalBytes } = state.config;
   let removedBytes = 0;
   let isSparse = false;
+  let hasLostBatches = false;
   function* beforeTruncation(position: number): Steps<void> {
-    if (!isTornWrite(segment, position, state.config.maxMessageBytes)) yield* damaged.copyTail(segment, position);
+    if (!isTornWrite(segment, position, state.config.maxMessageBytes)) {
+      hasLostBatches = true;
+      yield* damaged.copyTail(segment, position);
+    }
   }
 
   // Delete later snapshots in the background. `rebuildProducers` would delete them synchronously, which can block on
@@ -142,5 +149,5 @@ export function* recoverOne(
   }
 
   segment.closeFiles();
-  return { removedBytes, isSparse };
+  return { removedBytes, isSparse, hasLostBatches };
 }

@@ -15,6 +15,7 @@ import { baseName, parentOf, type StorageFile } from '@skarab/storage';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import type { LogEnvironment } from './log-environment.ts';
 import type { LogSegment } from './log-segment.ts';
+import type { LogDamage } from './missing-records.ts';
 import type { ProducerSnapshots } from './producer-snapshots.ts';
 import type { ProducerState } from './producer-state.ts';
 import type { LogOffsetMetadata } from './results.ts';
@@ -122,13 +123,8 @@ export class LogState {
   /** True if files were created or renamed since the partition directory was last synced. */
   isDirectoryDirty = false;
   isClosed = false;
-  /** True if the log has lost records before its end. See missing-records.ts. */
-  hasMissingRecords = false;
-  /**
-   * Normally 0. If the log has lost committed records at its end, this is the offset after the last lost record. It
-   * returns to 0 when an operator accepts the loss.
-   */
-  lostEndOffset = 0;
+  /** The records that the log had lost when it was loaded; null if it is intact. */
+  damage: LogDamage | null = null;
   /**
    * True during the last step of a move to another log directory. No further records become visible, so that the copy
    * can catch up.

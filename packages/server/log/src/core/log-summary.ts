@@ -6,7 +6,7 @@
  * segments have no aborted transactions. JVM Kafka ignores `.skarab_logs` and does not update it. So the file counts
  * only if its broker epoch matches the one in `.kafka_cleanshutdown`.
  *
- * Example: `{"version":0,"brokerEpoch":17,"logs":{"orders-0":[1048576,34,0]}}`.
+ * Example: `{"version":0,"brokerEpoch":17,"logs":{"orders-0":[1048576,34,0]}}`. The third number is unused.
  */
 import { Buffer } from 'node:buffer';
 import { FORMATS, parseVersioned } from '@skarab/base';
@@ -19,16 +19,15 @@ export interface LogSummary {
   /** The total size of the `.log` files. */
   readonly logBytes: number;
   readonly txnIndexBytes: number;
-  readonly lostEndOffset: number;
 }
 
-export function summarize({ segments, lostEndOffset }: LogState): LogSummary {
+export function summarize({ segments }: LogState): LogSummary {
   const txnIndexBytes = segments.all().reduce((sum, { txnIndex }) => sum + txnIndex.sizeInBytes, 0);
-  return { logBytes: segments.sizeInBytes, txnIndexBytes, lostEndOffset };
+  return { logBytes: segments.sizeInBytes, txnIndexBytes };
 }
 
 export function encodeSummaries(brokerEpoch: number, logs: ReadonlyMap<string, LogSummary>): Uint8Array {
-  const entries = Array.from(logs, ([name, log]) => [name, [log.logBytes, log.txnIndexBytes, log.lostEndOffset]]);
+  const entries = Array.from(logs, ([name, log]) => [name, [log.logBytes, log.txnIndexBytes, 0]]);
   return Buffer.from(JSON.stringify({ version: VERSION, brokerEpoch, logs: Object.fromEntries(entries) }));
 }
 
@@ -51,12 +50,7 @@ export function decodeSummaries(
     );
     if (found?.['version'] !== VERSION || found['brokerEpoch'] !== brokerEpoch) return new Map();
     const entries = Object.entries(found['logs'] ?? {}).filter(([, sizes]) => isSummary(sizes));
-    return new Map(
-      entries.map(([name, [logBytes, txnIndexBytes, lostEndOffset]]) => [
-        name,
-        { logBytes, txnIndexBytes, lostEndOffset },
-      ]),
-    );
+    return new Map(entries.map(([name, [logBytes, txnIndexBytes]]) => [name, { logBytes, txnIndexBytes }]));
   } catch (error) {
     if (error instanceof SyntaxError) return new Map();
     throw error;

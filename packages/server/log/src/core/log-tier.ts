@@ -11,7 +11,6 @@ import type { EntryFile } from './entry-file.ts';
 import type { EpochEntry } from './leader-epochs.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
-import { hasGapBetweenSegments } from './missing-records.ts';
 import { snapshotAt } from './producer-rebuild.ts';
 import { collectAborted } from './reading.ts';
 import type { AbortedTxn } from './transaction-index.ts';
@@ -131,15 +130,6 @@ export class LogTier {
       if (nextOffset <= Math.max(offset, baseOffset)) return sum;
       return sum + Math.floor((size * (nextOffset - Math.max(offset, baseOffset))) / (nextOffset - baseOffset));
     }, 0);
-  }
-
-  /**
-   * True if the local segments have a gap. A read in the gap would skip records, although remote storage has them.
-   *
-   * @throws StorageError
-   */
-  hasLocalGap(): boolean {
-    return this.#state.onStorage(() => hasGapBetweenSegments(this.#state));
   }
 
   /**

@@ -1,7 +1,7 @@
 /**
- * Recognizes a log that has lost records before its end, and marks it until an operator has decided what to do.
+ * Recognizes a log that has lost records while it was closed, and marks it until the broker has repaired it.
  *
- * Suppose that a file system check removes the first segment of a replica. JVM Kafka starts that log at the next
+ * Suppose that someone removes the first segment of a replica to free space. JVM Kafka starts that log at the next
  * segment. Once the replica becomes the leader, its followers adopt the new log start offset, and delete the only
  * copies that were left:
  *
@@ -9,11 +9,11 @@
  *  leader                            10.log ══════   20.log ═══
  *  follower        0.log ══════      10.log ══════   20.log ═══       deletes 0.log
  * ```
- * Records that are lost at the end of a log are different, because the replica fetches them again. So only a gap before
- * the end is marked, with the file `missing-records` in the partition directory. The evidence of the loss is gone after
- * one start, but the marker stays.
+ * The evidence of a loss is gone after one start. So the file `missing-records` in the partition directory keeps the
+ * offsets that the log should have. Each start compares the log with them, and removes the file if nothing is missing.
  */
 import { Buffer } from 'node:buffer';
+import { FORMATS, parseVersioned } from '@skarab/base';
 import {
   DELETED_SUFFIX,
   isIndexFileName,
@@ -21,85 +21,155 @@ import {
   MISSING_RECORDS_MARKER,
   offsetOfFileName,
   SWAP_SUFFIX,
-  segmentFileName,
 } from './file-names.ts';
 import type { FoundFiles } from './found-files.ts';
 import type { LogState } from './log-state.ts';
 import { unlessCorrupt } from './unless-corrupt.ts';
 
+/** The content of the marker. */
+interface ExpectedOffsets {
+  /** The log should have no gap from here on. Null if only its end is in doubt. */
+  readonly startOffset: number | null;
+  /** The log has reached at least this offset. */
+  readonly endOffset: number;
+  /** The records below this offset were committed and flushed, so a power loss does not explain their absence. */
+  readonly durableOffset: number;
+}
+
+export interface LogDamage extends Pick<ExpectedOffsets, 'durableOffset'> {
+  /** The missing offsets before the log end. In a compacted log, they include gaps that compaction has left. */
+  readonly gaps: readonly (readonly [from: number, to: number])[];
+  readonly hasLostEnd: boolean;
+}
+
+const NOTHING: ExpectedOffsets = { startOffset: null, endOffset: 0, durableOffset: 0 };
+
 /**
- * Marks the log as missing records if an index file has no segment. Call this function before such index files are
- * removed.
+ * Looks for lost segments before loading removes their traces. Returns the input for `assessLog`.
  *
  * @throws StorageError
  */
-export function checkIndexesHaveSegments(state: LogState, found: FoundFiles): void {
-  const names = new Set(found.fileNames);
-  state.hasMissingRecords = names.has(MISSING_RECORDS_MARKER);
+export function inspectFiles(state: LogState, found: FoundFiles): ExpectedOffsets {
+  const { fileNames, logStartOffset, firstEpochOffset = Number.POSITIVE_INFINITY } = found;
+  const known = fileNames.includes(MISSING_RECORDS_MARKER)
+    ? decodeExpected(state.environment.storage.readFile(markerOf(state))!, markerOf(state))
+    : NOTHING;
+  if (found.highWatermark === undefined || fileNames.some((name) => name.endsWith(SWAP_SUFFIX))) return known;
 
-  // Also look for the segment under its `.deleted` and `.swap` names, because a crash may have interrupted a deletion
-  // or a swap.
-  const hasSegment = (offset: number): boolean =>
-    ['', DELETED_SUFFIX, SWAP_SUFFIX].some((suffix) => names.has(segmentFileName(offset, LOG_SUFFIX, suffix)));
   const offsetsOf = (matches: (name: string) => boolean): number[] =>
-    found.fileNames.filter(matches).flatMap((name) => offsetOfFileName(name) ?? []);
-  const orphans = offsetsOf(isIndexFileName).filter((offset) => !hasSegment(offset));
-  if (orphans.length === 0 || found.fileNames.some((name) => name.endsWith(SWAP_SUFFIX))) return;
+    fileNames
+      .filter(matches)
+      .flatMap((name) => offsetOfFileName(name) ?? [])
+      .sort((a, b) => a - b);
+  const segments = offsetsOf((name) => name.endsWith(LOG_SUFFIX));
+  const deleted = offsetsOf((name) => name.endsWith(LOG_SUFFIX + DELETED_SUFFIX));
+  const explained = new Set([...segments, ...deleted]);
+  const orphans = offsetsOf(isIndexFileName).filter((offset) => !explained.has(offset));
+  const [firstOffset = 0] = segments;
+  const lastOffset = segments.at(-1) ?? -1;
 
-  // Ignore missing segments beyond the recovery point. A power loss can cause them, and recovery truncates the log
-  // there.
-  const segments = offsetsOf((name) => name.endsWith(LOG_SUFFIX)).sort((a, b) => a - b);
-  const lost = orphans.find((offset) => {
-    const next = segments.find((other) => other > offset);
-    return next !== undefined && next > found.logStartOffset && (found.isClean || offset < found.recoveryPoint);
+  // A crash can interrupt retention before the leader epochs are written, but the `.deleted` files are then still there.
+  const hasLostStart =
+    !state.config.isTiered &&
+    Math.max(logStartOffset, firstEpochOffset) < firstOffset &&
+    !deleted.some((offset) => offset < firstOffset);
+  if (!hasLostStart && orphans.length === 0) return known;
+
+  const hasGap = hasLostStart || orphans.some((offset) => offset < lastOffset);
+  const expected = {
+    ...known,
+    startOffset: known.startOffset ?? (hasGap ? expectedStart(found) : null),
+    endOffset: Math.max(known.endOffset, (orphans.at(-1) ?? -1) + 1),
+  };
+  mark(state, expected);
+  return expected;
+}
+
+/**
+ * Compares a loaded log with its checkpoints, and sets `state.damage`. `hasLostBatches` is true if recovery has removed
+ * more than the incomplete batch that a crash can leave.
+ *
+ * @throws StorageError
+ */
+export function assessLog(state: LogState, found: FoundFiles, known: ExpectedOffsets, hasLostBatches: boolean): void {
+  const { highWatermark, recoveryPoint, summary } = found;
+  if (highWatermark === undefined) return;
+
+  const hasShrunk = state.segments.sizeInBytes < (summary?.logBytes ?? 0);
+  expectOffsets(state, {
+    startOffset: known.startOffset ?? (hasShrunk ? expectedStart(found) : null),
+    endOffset: Math.max(known.endOffset, highWatermark, hasLostBatches ? state.writtenEndOffset + 1 : 0),
+    durableOffset: Math.max(known.durableOffset, Math.min(recoveryPoint, highWatermark)),
   });
-  if (lost !== undefined) mark(state, `${segmentFileName(lost, LOG_SUFFIX)} is gone, but its index is there`);
+  if (state.damage === null && known !== NOTHING) clearDamage(state);
 }
 
 /**
- * Marks a loaded log as missing records if it has lost bytes since its clean shutdown. Bytes that were lost only at the
- * end of the log do not count.
+ * Marks the log as damaged if it lacks any of these offsets.
  *
  * @throws StorageError
  */
-export function checkSize(state: LogState, found: FoundFiles): void {
-  const { segments, config, writtenEndOffset } = state;
-  const lostBytes = (found.summary?.logBytes ?? 0) - segments.sizeInBytes;
-  if (lostBytes <= 0) return;
+export function expectOffsets(state: LogState, expected: ExpectedOffsets): void {
+  const { startOffset, endOffset, durableOffset } = expected;
+  const gaps = startOffset === null ? [] : findGaps(state, startOffset);
+  const hasLostEnd = state.writtenEndOffset < endOffset;
+  if (gaps.length === 0 && !hasLostEnd) return;
 
-  const hasItsEnd = writtenEndOffset >= found.recoveryPoint;
-  const hasItsStart =
-    config.isTiered || (found.firstEpochOffset ?? Number.POSITIVE_INFINITY) >= segments.first!.baseOffset;
-  if (hasItsEnd || !hasItsStart) mark(state, `its segments have lost ${lostBytes} bytes since the last shutdown`);
+  mark(state, expected);
+  state.damage = { gaps, hasLostEnd, durableOffset };
+}
+
+/** @throws StorageError */
+export function clearDamage(state: LogState): void {
+  state.environment.storage.delete(markerOf(state));
+  state.isDirectoryDirty = true;
+  state.damage = null;
+}
+
+export function encodeExpected(expected: ExpectedOffsets): Uint8Array {
+  return Buffer.from(JSON.stringify({ version: FORMATS['missing-records'].version, ...expected }));
 }
 
 /**
- * True if offsets are missing between two segments. It reads the end of each segment.
+ * If the marker is unreadable, the whole log is checked for gaps.
  *
- * @throws StorageError
+ * @throws NewerFormatError
  */
-export function hasGapBetweenSegments({ segments }: LogState): boolean {
-  const all = segments.all();
-  return all
-    .slice(1)
-    .some(({ baseOffset }, index) => unlessCorrupt(() => all[index]!.readNextOffset() < baseOffset, true));
+export function decodeExpected(bytes: Uint8Array, path: string): ExpectedOffsets {
+  try {
+    const { startOffset, endOffset, durableOffset } = {
+      ...NOTHING,
+      ...parseVersioned<object>('missing-records', Buffer.from(bytes).toString(), path),
+    };
+    return { startOffset, endOffset, durableOffset };
+  } catch (error) {
+    if (error instanceof SyntaxError) return { ...NOTHING, startOffset: 0 };
+    throw error;
+  }
 }
 
-/**
- * Accepts the loss of records: clears the marker, so that the log is served as it is.
- *
- * @throws StorageError
- */
-export function acceptMissingRecords(state: LogState): void {
-  state.lostEndOffset = 0;
-  if (!state.hasMissingRecords) return;
-  state.environment.storage.delete(`${state.directory}/${MISSING_RECORDS_MARKER}`);
-  state.hasMissingRecords = false;
+/** Reads the end of each segment. */
+function findGaps({ segments }: LogState, startOffset: number): LogDamage['gaps'] {
+  const gaps: [number, number][] = [];
+  let nextOffset = startOffset;
+  for (const segment of segments.all()) {
+    if (nextOffset < segment.baseOffset) gaps.push([nextOffset, segment.baseOffset]);
+    nextOffset = Math.max(
+      nextOffset,
+      unlessCorrupt(() => segment.readNextOffset(), segment.baseOffset),
+    );
+  }
+  return gaps;
 }
 
-function mark(state: LogState, reason: string): void {
-  const { storage, logger } = state.environment;
-  logger.error({ log: state.name, reason }, 'a log has lost records before its end');
-  storage.replaceFile(`${state.directory}/${MISSING_RECORDS_MARKER}`, Buffer.from(`${reason}\n`));
-  state.hasMissingRecords = true;
+function expectedStart({ logStartOffset, firstEpochOffset = 0 }: FoundFiles): number {
+  return Math.max(logStartOffset, firstEpochOffset);
+}
+
+function mark(state: LogState, expected: ExpectedOffsets): void {
+  state.environment.storage.replaceFile(markerOf(state), encodeExpected(expected));
+}
+
+function markerOf({ directory }: LogState): string {
+  return `${directory}/${MISSING_RECORDS_MARKER}`;
 }

@@ -16,7 +16,7 @@ import type { EpochEndOffset, EpochEntry } from './leader-epochs.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
 import { LogTier } from './log-tier.ts';
-import { acceptMissingRecords } from './missing-records.ts';
+import { clearDamage, expectOffsets, type LogDamage } from './missing-records.ts';
 import { planRead } from './reading.ts';
 import type { AppendOptions, AppendResult, ProducerDescription, ReadOptions, ReadResult } from './results.ts';
 import { deleteOldSegments, endTiering, maybeIncrementLogStartOffset } from './retention.ts';
@@ -156,25 +156,23 @@ export class PartitionLog {
     return this.state.segments.sizeInBytes;
   }
 
-  /**
-   * True if records before the end of the log were lost while the log was closed, and no operator has accepted the loss
-   * yet.
-   */
-  get hasMissingRecords(): boolean {
-    return this.state.hasMissingRecords;
+  /** The records that the log has lost while it was closed. They are remembered across restarts until `clearDamage`. */
+  get damage(): LogDamage | null {
+    return this.state.damage;
   }
 
   /**
-   * Records that the log has lost its records up to `offset`. This is remembered across restarts, until
-   * `acceptMissingRecords` is called.
+   * Marks a new log as the replacement of one that had committed and durable records up to `endOffset`.
+   *
+   * @throws StorageError
    */
-  rememberLostEnd(offset: number): void {
-    this.state.lostEndOffset = offset;
+  markAsLost(endOffset: number): void {
+    this.state.onStorage(() => expectOffsets(this.state, { startOffset: null, endOffset, durableOffset: endOffset }));
   }
 
   /** @throws StorageError */
-  acceptMissingRecords(): void {
-    this.state.onStorage(() => acceptMissingRecords(this.state));
+  clearDamage(): void {
+    if (this.damage !== null) this.state.onStorage(() => clearDamage(this.state));
   }
 
   /** True if the disk has room for this many bytes from the leader. */

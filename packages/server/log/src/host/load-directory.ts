@@ -49,7 +49,7 @@ export async function loadDirectory(
   const toLoad = directories.filter(({ state }) => state === 'current' || state === 'future');
   const offsetsOf = await finishInTurns(directory.readCheckpoints(), host.clock);
   directory.unmarkClean();
-  if (directory.wasClean) directory.closedOffsets = offsetsOf;
+  directory.closedOffsets = offsetsOf;
   const logs: PartitionLog[] = [];
 
   // Shared by all partitions of a topic.
@@ -64,18 +64,16 @@ export async function loadDirectory(
     directory.wasClean || host.storage.status(markerOf(path)) === null ? offsetsOf(log) : NOT_CHECKPOINTED;
 
   const prepare = ({ path, topic, partition }: PartitionDirectory) => {
-    const { recoveryPoint, logStartOffset, wasCompacted, summary } = checkpointed(path, `${topic}-${partition}`);
     const onProgress = (segmentsLeft: number): void =>
       options.onProgress?.({ logDir: directory.path, logsLoaded: logs.length, logCount: toLoad.length, segmentsLeft });
     const config = configOf(topic);
     const { wasClean: isClean, mayHaveLostPower } = directory;
-    const found = { recoveryPoint, logStartOffset, wasCompacted, summary, isClean, mayHaveLostPower };
+    const found = { ...checkpointed(path, `${topic}-${partition}`), isClean, mayHaveLostPower };
     return { path, options: { ...found, config, onProgress, allowsBackgroundWrites: true } };
   };
 
   const add = (log: PartitionLog): void => {
-    const { highWatermark } = checkpointed(log.directory, log.name);
-    if (highWatermark !== null) log.updateHighWatermark(highWatermark);
+    log.updateHighWatermark(checkpointed(log.directory, log.name).highWatermark);
     logs.push(log);
   };
 

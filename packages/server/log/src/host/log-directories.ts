@@ -99,8 +99,8 @@ export class LogDirectories {
   }
 
   /**
-   * Returns a function that looks up the offset up to which a log was both committed and durable at the last clean
-   * shutdown. The function uses the high watermark and recovery point checkpoints, and returns 0 if the offset is
+   * Returns a function that looks up the offset up to which a log was both committed and durable in the previous
+   * process. The function uses the high watermark and recovery point checkpoints, and returns 0 if the offset is
    * unknown.
    *
    * Call this method only once, because it releases the checkpoints from memory.
@@ -110,8 +110,8 @@ export class LogDirectories {
     for (const directory of this.all) directory.closedOffsets = undefined;
     return (topicPartition) =>
       lookups.reduce((highest, offsetsOf) => {
-        const { recoveryPoint, highWatermark, summary } = offsetsOf(logDirectoryName(topicPartition));
-        return Math.max(highest, Math.min(recoveryPoint, highWatermark ?? 0), summary?.lostEndOffset ?? 0);
+        const { recoveryPoint, highWatermark } = offsetsOf(logDirectoryName(topicPartition));
+        return Math.max(highest, Math.min(recoveryPoint, highWatermark));
       }, 0);
   }
 

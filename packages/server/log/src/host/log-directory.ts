@@ -34,8 +34,7 @@ import { OffsetCheckpoint } from './offset-checkpoint.ts';
 export interface CheckpointedOffsets {
   readonly recoveryPoint: number;
   readonly logStartOffset: number;
-  /** Null if unknown. */
-  readonly highWatermark: number | null;
+  readonly highWatermark: number;
   /** True if the log has been compacted. Also true if it is unknown whether it has been. */
   readonly wasCompacted: boolean;
   /** The log's sizes at the last shutdown. Only present after a clean shutdown of Skarab. */
@@ -46,7 +45,7 @@ export interface CheckpointedOffsets {
 export const NOT_CHECKPOINTED: CheckpointedOffsets = {
   recoveryPoint: 0,
   logStartOffset: 0,
-  highWatermark: null,
+  highWatermark: 0,
   wasCompacted: false,
 };
 
@@ -70,7 +69,7 @@ export class LogDirectory {
   /** The broker epoch of the previous process, if it was recorded. */
   previousBrokerEpoch: number | null = null;
   /**
-   * Looks up a log in the checkpoints of the last clean shutdown. This field is set when the logs are loaded, and
+   * Looks up a log in the checkpoints of the previous process. This field is set when the logs are loaded, and
    * cleared by `takeCommittedOffsets`.
    */
   closedOffsets: ((log: string) => CheckpointedOffsets) | undefined;
@@ -189,7 +188,7 @@ export class LogDirectory {
       summary: summaries?.get(log),
       recoveryPoint: recoveryPoints?.get(log)?.offset ?? 0,
       logStartOffset: logStartOffsets?.get(log)?.offset ?? 0,
-      highWatermark: highWatermarks?.get(log)?.offset ?? null,
+      highWatermark: highWatermarks?.get(log)?.offset ?? 0,
       wasCompacted: cleaned === null || cleaned.has(log),
     });
   }

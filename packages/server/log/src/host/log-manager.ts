@@ -218,17 +218,17 @@ export class LogManager implements MaintenanceOwner {
   }
 
   /**
-   * Takes a log that does not belong on this broker out of service, without deleting it.
+   * Takes a log out of service, without deleting it.
    *
    * @throws StorageError
    */
-  setAsideStray(log: PartitionLog): void {
+  setAsideStray(log: PartitionLog, reason = 'the metadata has no such replica on this broker'): void {
     // Unregister the log only if it is the one that is registered for its partition. During loading, the registered log
     // may be the partition's valid log in another directory.
     if (this.getFuture(log.topicPartition) === log) this.moves.forget(log);
     if (this.get(log.topicPartition) === log) this.#current.delete(log.name);
     if (!log.isFuture) this.#cleaner?.onRemoved(log.topicPartition, log.logDir);
-    this.#partitionDirectories.quarantine(log, 'the metadata has no such replica on this broker');
+    this.#partitionDirectories.quarantine(log, reason);
   }
 
   /** Returns the quarantined records of the online log directories, oldest first within each. */

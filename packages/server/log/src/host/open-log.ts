@@ -1,10 +1,10 @@
 /**
  * Opens one log from its partition directory, or creates it.
  */
-import { CorruptDataError, type Uuid, ZERO_UUID } from '@skarab/base';
+import { CorruptDataError, UnknownFormatError, type Uuid } from '@skarab/base';
 import { defaultLogConfig, type LogConfig } from '@skarab/config';
 import { baseName } from '@skarab/storage';
-import { decodeEpochs, decodePartitionMetadata, encodePartitionMetadata } from '../core/checkpoint-text.ts';
+import { decodeEpochs, decodePartitionMetadata } from '../core/checkpoint-text.ts';
 import { LEADER_EPOCH_CHECKPOINT, PARTITION_METADATA, parseLogDirectoryName } from '../core/file-names.ts';
 import { fileNamesIn } from '../core/found-files.ts';
 import { type EpochEntry, LeaderEpochs } from '../core/leader-epochs.ts';
@@ -27,6 +27,8 @@ export interface OpenLogOptions {
   /** From the checkpoints of the log directory; default 0. */
   readonly logStartOffset?: number;
   readonly recoveryPoint?: number;
+  /** Without it, the log is not checked for lost records. */
+  readonly highWatermark?: number;
   readonly summary?: LogSummary | undefined;
   /** True if the log has been compacted or may have been; default false. */
   readonly wasCompacted?: boolean;
@@ -139,6 +141,7 @@ function prepare(host: LogHost, directory: string, options: OpenLogOptions): { l
     isClean: options.isClean ?? true,
     logStartOffset: options.logStartOffset ?? 0,
     recoveryPoint: options.recoveryPoint ?? 0,
+    highWatermark: options.highWatermark,
     summary: options.summary,
     wasCompacted: options.wasCompacted ?? false,
     mayHaveLostPower: options.mayHaveLostPower ?? true,
@@ -149,20 +152,16 @@ function prepare(host: LogHost, directory: string, options: OpenLogOptions): { l
   return { log, steps };
 }
 
-function readTopicId({ storage }: LogHost, directory: string): Uuid | null {
+/** A damaged `partition.metadata`, which a power loss can leave, counts as missing. The broker then writes it again. */
+function readTopicId({ storage, logger }: LogHost, directory: string): Uuid | null {
   const path = `${directory}/${PARTITION_METADATA}`;
-  const bytes = storage.readFile(path);
-  // An empty or truncated `partition.metadata` counts as missing. A power loss can leave such a file, but only if it
-  // happens before any record of the log is durable.
-  return bytes === null || isIncomplete(bytes) ? null : decodePartitionMetadata(bytes, path);
-}
-
-/** True if the bytes are an incomplete `partition.metadata` file. */
-function isIncomplete(bytes: Uint8Array): boolean {
-  const whole = encodePartitionMetadata(ZERO_UUID);
-  const start = whole.length - ZERO_UUID.length;
-  const same = Math.min(bytes.length, start);
-  return bytes.length < whole.length && bytes.subarray(0, same).every((byte, i) => byte === whole[i]);
+  try {
+    return decodePartitionMetadata(storage.readFile(path), path);
+  } catch (error) {
+    if (!(error instanceof CorruptDataError) || error instanceof UnknownFormatError) throw error;
+    logger.warn({ file: path }, 'ignoring unreadable topic ID');
+    return null;
+  }
 }
 
 /** Returns the entries of `leader-epoch-checkpoint`, or null if it is unreadable. */

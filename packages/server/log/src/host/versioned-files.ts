@@ -8,6 +8,7 @@ import {
   LEADER_EPOCH_CHECKPOINT,
   LOG_START_OFFSET_CHECKPOINT,
   META_PROPERTIES,
+  MISSING_RECORDS_MARKER,
   OPENED_FILE,
   PARTITION_METADATA,
   parseLogDirectoryName,
@@ -18,6 +19,7 @@ import {
 } from '../core/file-names.ts';
 import { decodeSummaries } from '../core/log-summary.ts';
 import { decodeMetaProperties } from '../core/meta-properties.ts';
+import { decodeExpected } from '../core/missing-records.ts';
 import { decodeSnapshot } from '../core/producer-snapshot.ts';
 
 /** @throws UnknownFormatError or NewerFormatError for an unknown version, and CorruptDataError for damage. */
@@ -31,6 +33,7 @@ const DECODERS: ReadonlyMap<string, Decoder> = new Map<string, Decoder>([
   [CLEANER_OFFSET_CHECKPOINT, decodeOffsets],
   [LEADER_EPOCH_CHECKPOINT, decodeEpochs],
   [PARTITION_METADATA, decodePartitionMetadata],
+  [MISSING_RECORDS_MARKER, decodeExpected],
   [SUMMARIES_FILE, (bytes, path) => decodeSummaries(bytes, -1, path)],
   [OPENED_FILE, (bytes, path) => checkVersionPrefix('opening-time', Buffer.from(bytes).toString(), path)],
 ]);

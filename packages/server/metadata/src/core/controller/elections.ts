@@ -12,6 +12,7 @@ import {
   newElectLeadersResponse,
   newElectLeadersResponsePartitionResult,
 } from '@skarab/protocol';
+import { DESIGNATED_ELECTION, type Designation, designationOf } from '@skarab/protocol/repair';
 import type { TopicIdPartition, TopicImage } from '../image/topics-image.ts';
 import type { MetadataRecord } from '../record/metadata-record.ts';
 import { hasPreferredLeader, NO_LEADER } from '../registration/partition-registration.ts';
@@ -45,12 +46,15 @@ export class Elections {
    */
   electLeaders(request: ElectLeadersRequest): Decision<ElectLeadersResponse> {
     const { electionType, topicPartitions } = request;
-    if (electionType !== ElectionType.PREFERRED && electionType !== ElectionType.UNCLEAN) {
+    const isDesignated = electionType === DESIGNATED_ELECTION && topicPartitions?.every(designationOf) === true;
+    if (electionType !== ElectionType.PREFERRED && electionType !== ElectionType.UNCLEAN && !isDesignated) {
       return reject(ErrorCode.INVALID_REQUEST, `Unknown election type ${electionType}`);
     }
     const records: MetadataRecord[] = [];
-    const replicaElectionResults = [...(topicPartitions ?? this.#all())].map(({ topic, partitions }) => {
-      const results = partitions.map((id) => electionResult(id, this.#elect(topic, id, electionType, records)));
+    const replicaElectionResults = [...(topicPartitions ?? this.#all())].map((requested) => {
+      const { topic, partitions } = requested;
+      const election = isDesignated ? designationOf(requested)! : electionType;
+      const results = partitions.map((id) => electionResult(id, this.#elect(topic, id, election, records)));
       // The response to a request for all partitions omits the partitions that needed no election.
       const hasElection = (r: { errorCode: number }): boolean => r.errorCode !== ErrorCode.ELECTION_NOT_NEEDED;
       return { topic, partitionResult: topicPartitions === null ? results.filter(hasElection) : results };
@@ -94,13 +98,18 @@ export class Elections {
     return decide(records, false);
   }
 
-  *#all(): Generator<{ readonly topic: string; readonly partitions: number[] }> {
+  *#all(): Generator<NonNullable<ElectLeadersRequest['topicPartitions']>[number]> {
     for (const { name, partitions } of this.#state.image.topics.byName.values()) {
       yield { topic: name, partitions: [...partitions.keys()] };
     }
   }
 
-  #elect(topicName: string, partitionId: number, electionType: number, records: MetadataRecord[]): ErrorValue {
+  #elect(
+    topicName: string,
+    partitionId: number,
+    election: number | Designation,
+    records: MetadataRecord[],
+  ): ErrorValue {
     const topic = this.#state.image.topics.byName.get(topicName);
     if (topic === undefined) return failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `No such topic as ${topicName}`);
 
@@ -110,12 +119,22 @@ export class Elections {
       return failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message);
     }
 
-    const isPreferred = electionType === ElectionType.PREFERRED;
+    const isPreferred = election === ElectionType.PREFERRED;
     if (isPreferred ? hasPreferredLeader(partition) : partition.leader !== NO_LEADER) {
       return standardFailure(ErrorCode.ELECTION_NOT_NEEDED);
     }
 
-    const record = this.#leadership.change(topic, partitionId, { election: isPreferred ? 'preferred' : 'unclean' });
+    const designation = typeof election === 'number' ? undefined : election;
+    if (designation !== undefined && designation.leaderEpoch !== partition.leaderEpoch)
+      return standardFailure(ErrorCode.FENCED_LEADER_EPOCH);
+
+    const record = isPreferred
+      ? this.#leadership.change(topic, partitionId, { election: 'preferred' })
+      : this.#leadership.electUncleanly(
+          topic,
+          partitionId,
+          designation === undefined ? partition.replicas : [designation.leader],
+        );
     if (record === null) {
       return standardFailure(
         isPreferred ? ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE : ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE,

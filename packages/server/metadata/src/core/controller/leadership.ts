@@ -4,6 +4,7 @@
  *
  * Source: org.apache.kafka.controller.ReplicationControlManager (LeaderAcceptor, generateLeaderAndIsrUpdates).
  */
+import { LOST_DIRECTORY } from '../directory-id.ts';
 import type { MetadataImage } from '../image/metadata-image.ts';
 import type { TopicIdPartition, TopicImage } from '../image/topics-image.ts';
 import type { MetadataRecord } from '../record/metadata-record.ts';
@@ -64,6 +65,20 @@ export class Leadership {
       isAcceptableLeader: (id) => isActive(id) && (this.#isReplicaOnline(partition, id) || isBack(id)),
       defaultDirectory: (id) => this.#cluster.defaultDirectory(id),
     });
+  }
+
+  /**
+   * Returns the record that elects one of the candidates on request, whatever it lacks, or null if none is available.
+   * A replica that its broker has reported as lost is the last resort. Its election tells the broker to accept the loss.
+   */
+  electUncleanly(topic: TopicImage, partitionId: number, candidates: readonly number[]): MetadataRecord | null {
+    const partition = topic.partitions[partitionId]!;
+    const active = candidates.filter((id) => this.#cluster.isActive(id));
+    const brokerId = active.some((id) => this.#isReplicaOnline(partition, id))
+      ? undefined
+      : active.find((id) => replicaDirectory(partition, id) === LOST_DIRECTORY);
+    const revived = brokerId !== undefined && { directory: { brokerId, id: this.#cluster.defaultDirectory(brokerId) } };
+    return this.change(topic, partitionId, { election: 'unclean', ...revived }, (id) => active.includes(id));
   }
 
   /**
