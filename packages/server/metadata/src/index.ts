@@ -86,5 +86,5 @@ export {
 export { formatDirectories } from './host/format-directories.ts';
 export { MetadataNode, type VoterAddress } from './host/metadata-node.ts';
 // Hosts
-export { checkStoredMetadata } from './host/stored-metadata.ts';
+export { checkStoredMetadata, readStoredImage } from './host/stored-metadata.ts';
 export { tokenHmac } from './host/token-hmac.ts';

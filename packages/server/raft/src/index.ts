@@ -20,8 +20,9 @@ export { SnapshotBatches, type SnapshotHeader } from './core/snapshot-batches.ts
 export { SUPPORTED_KRAFT_VERSIONS, VoterSet } from './core/voter-set.ts';
 
 // Host
-export { markLogAsLost } from './host/committed-offset-file.ts';
+export { forgetCommittedOffset, markLogAsLost } from './host/committed-offset-file.ts';
 export type { LeaderAndEpoch, RaftListener, SnapshotContents } from './host/listener.ts';
+export { ReplacedLogError, replacedLogDirectory, requestReplacement } from './host/log-replacement.ts';
 export { openRaftLog, raftLogDirectory } from './host/partition-raft-log.ts';
 export { type AppendedBatch, type QuorumState, type QuorumView, RaftNode } from './host/raft-node.ts';
 export type { SnapshotBuilder } from './host/snapshot-builder.ts';

@@ -332,8 +332,13 @@ export class ReplicaFetcher {
     followed.skipAttempts = 0;
 
     this.#guarded(key, followed, () => {
-      if (!this.#mayTruncate(followed, bounds.endOffset, nowMs)) return;
-      if (bounds.endOffset < log.stagedEndOffset) this.#truncate(followed, bounds.endOffset);
+      // After a rollback of the metadata, this log may have later epochs than the leader. Even its records of the
+      // leader's epoch are then from the lost history.
+      const lost =
+        (log.latestEpoch ?? -1) > leaderEpoch ? log.epochEntries.find(({ epoch }) => epoch >= leaderEpoch) : undefined;
+      const endOffset = Math.min(bounds.endOffset, lost?.startOffset ?? Number.POSITIVE_INFINITY);
+      if (!this.#mayTruncate(followed, endOffset, nowMs)) return;
+      if (endOffset < log.stagedEndOffset || lost !== undefined) this.#truncate(followed, endOffset);
       else if (bounds.history !== undefined) log.startAfter(bounds.history);
       else if (bounds.startOffset > log.stagedEndOffset) log.truncateFullyAndStartAt(bounds.startOffset);
       followed.fetchOffset = log.stagedEndOffset;

@@ -18,6 +18,7 @@ import { applyBrokerConfigs } from '../metadata/dynamic-config-publisher.ts';
 import { canBeTiered } from '../metadata/internal-topics.ts';
 import { MetadataCache } from '../metadata/metadata-cache.ts';
 import { type DamagedReplica, findDamagedReplicas, isEligible } from '../repair/damaged-replica.ts';
+import type { MetadataRollback } from '../repair/metadata-rollback.ts';
 import { KEEP_ALL } from '../tiering/metadata-topic-rules.ts';
 import { type CurrentMetadataOptions, currentMetadata } from './current-metadata.ts';
 import type { NodeIdentity } from './node-identity.ts';
@@ -25,6 +26,7 @@ import type { NodeIdentity } from './node-identity.ts';
 interface BrokerLogsOptions extends CurrentMetadataOptions, Pick<NodeIdentity, 'failedDirectories' | 'hasAllDisks'> {
   readonly storage: Storage;
   readonly dataClock?: Clock;
+  readonly rollback?: MetadataRollback | undefined;
   readonly random: Random;
   /** Called when the metadata log directory has failed. */
   readonly onFatal: (error: unknown) => void;
@@ -74,7 +76,8 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
       canBeTiered(topic) ? overrides : new Map([...overrides, ...kept, [TIERED, 'false']]),
       config.current,
     );
-    return config.isRetentionKnown ? resolved : { ...resolved, delete: false, compact: false };
+    const retained = options.rollback?.withLongerRetention(topic, resolved) ?? resolved;
+    return config.isRetentionKnown ? retained : { ...resolved, delete: false, compact: false };
   };
 
   const registrationOf = (log: PartitionLog) => findRegistration(metadata.newestImage.topics, log);

@@ -11,6 +11,7 @@ import type { RequestInterceptor } from '../dispatch/dispatcher.ts';
 import type { BrokerLifecycle } from '../lifecycle/broker-lifecycle.ts';
 import type { AutoTopicCreation } from '../metadata/auto-topic-creation.ts';
 import type { BrokerMetadataPublisher } from '../metadata/broker-metadata-publisher.ts';
+import type { MetadataRollback } from '../repair/metadata-rollback.ts';
 import type { Purgatory } from '../replica/purgatory.ts';
 import type { LoginContexts } from '../security/login-contexts.ts';
 import type { BrokerTiering } from '../tiering/broker-tiering.ts';
@@ -46,6 +47,8 @@ export interface BrokerOptions extends Omit<NodeEnvironment, 'directoryIds' | 'd
   readonly dataClock?: Clock;
   /** Called when all log directories or the metadata log directory have failed. */
   readonly onFatal: (error: unknown) => void;
+  /** Absent unless the quorum has lost metadata that this node had. */
+  readonly rollback?: MetadataRollback | undefined;
   readonly intercept?: RequestInterceptor;
   /**
    * For tests: if true, a request for missing topics waits until the topics have been created.

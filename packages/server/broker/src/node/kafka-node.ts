@@ -21,19 +21,23 @@ import { type BrokerConfig, type ConfigProviderFactory, checkRestrictions, Dynam
 import { type Dialer, tcpDialer } from '@skarab/connections';
 import type { MetadataNode } from '@skarab/metadata';
 import type { ListenerOptions, ServerListener } from '@skarab/network';
+import { ReplacedLogError } from '@skarab/raft';
 import { type Storage, separateDisks, singleDisk } from '@skarab/storage';
 import { MetricsRegistry } from '@skarab/telemetry';
 import type { TraceSettings } from '@skarab/telemetry/export';
 import type { RequestInterceptor } from '../dispatch/dispatcher.ts';
 import { addCertificateMetrics } from '../metrics/certificate-metrics.ts';
 import type { NameService } from '../readiness/advertised-name-check.ts';
+import { MetadataRollback } from '../repair/metadata-rollback.ts';
 import { LoginContexts } from '../security/login-contexts.ts';
 import { NodeTls } from '../security/node-tls.ts';
 import { BrokerServer } from './broker-server.ts';
+import type { BrokerOptions } from './broker-stages.ts';
 import { createOwnTopic } from './create-own-topic.ts';
 import type { NodeEnvironment } from './node-environment.ts';
 import { identifyDirectories } from './node-identity.ts';
 import { NodeLifecycle } from './node-lifecycle.ts';
+import { replaceDamagedLog } from './node-metadata.ts';
 import { joinQuorum, type NodeQuorum } from './node-quorum.ts';
 import { nodeReadiness } from './node-readiness.ts';
 import { MIN_CORES_FOR_THREADS, NodeThreads } from './node-threads.ts';
@@ -112,6 +116,16 @@ export class KafkaNode {
    * @throws TransportError if a port cannot be bound.
    */
   static async start(options: KafkaNodeOptions): Promise<KafkaNode> {
+    try {
+      return await KafkaNode.#start(options);
+    } catch (error) {
+      if (!(error instanceof ReplacedLogError)) throw error;
+      options.logger.warn({ reason: error.message }, 'replacing the metadata log with that of the quorum');
+      return KafkaNode.#start(options);
+    }
+  }
+
+  static async #start(options: KafkaNodeOptions): Promise<KafkaNode> {
     const { config, cores = 1, dialer = tcpDialer, listen } = options;
     const { clock = systemClock, random = systemRandom } = options;
     const logger = LevelledLogger.over(options.logger);
@@ -244,13 +258,17 @@ async function startComponents(
   const releaseMetadata = lockMetadata(environment, lifecycle);
   await startObservability(options, environment, lifecycle);
 
-  const quorum = await joinQuorum(environment, lifecycle);
+  const quorum = await joinQuorum(environment, lifecycle).catch((error: unknown) => {
+    throw replaceDamagedLog(environment, error);
+  });
+  const staticConfig = new DynamicBrokerConfig(options.config, options.configProviders);
+  const rollback = await MetadataRollback.load(environment, staticConfig, quorum.metadata.image);
   let broker: BrokerServer | undefined;
   if (processRoles.has('broker')) {
     // Release the lock on the metadata log directory if it is also a log directory, because the broker locks all its
     // log directories itself.
     if (logDirs.includes(metadataLogDir)) releaseMetadata();
-    broker = await startBroker(environment, quorum, lifecycle, options);
+    broker = await startBroker({ ...environment, rollback }, quorum, lifecycle, options);
   }
 
   lifecycle.reasonNotReady = nodeReadiness(environment, quorum.metadata, broker, options.nameService);
@@ -294,7 +312,7 @@ function lockMetadata({ storage, config }: NodeEnvironment, lifecycle: NodeLifec
 }
 
 async function startBroker(
-  environment: NodeEnvironment,
+  environment: NodeEnvironment & Pick<BrokerOptions, 'rollback'>,
   { metadata, controller, isQuorumPossible }: NodeQuorum,
   lifecycle: NodeLifecycle,
   { intercept, dataClock, clientMetricsUrl, traces, topicsOnDemand = false }: KafkaNodeOptions,

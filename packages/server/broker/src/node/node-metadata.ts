@@ -2,6 +2,7 @@
  * Creates the node's replica of the metadata log. The node's configuration determines whether the replica is a voter or
  * an observer.
  */
+import { CorruptDataError, UnknownFormatError } from '@skarab/base';
 import type { BrokerConfig, DynamicBrokerConfig } from '@skarab/config';
 import { LogHost, SpaceMonitor } from '@skarab/log';
 import {
@@ -11,7 +12,7 @@ import {
   readBootstrap,
   tokenHmac,
 } from '@skarab/metadata';
-import { openRaftLog, type RaftTransport, raftLogDirectory } from '@skarab/raft';
+import { openRaftLog, type RaftTransport, ReplacedLogError, raftLogDirectory, requestReplacement } from '@skarab/raft';
 import { buildConfigSchema } from '../config/config-schema.ts';
 import { buildLogSettings } from '../config/log-settings.ts';
 import type { NodeEnvironment } from './node-environment.ts';
@@ -105,6 +106,25 @@ export async function openNodeMetadata(options: NodeMetadataOptions): Promise<Me
     logger,
     onFault,
   });
+}
+
+/**
+ * Requests a new metadata log if `error` shows that this one is damaged, and other voters have a copy. Returns the error
+ * with which the start ends.
+ */
+export function replaceDamagedLog({ config, storage }: NodeEnvironment, error: unknown): unknown {
+  const { metadataLogDir, processRoles, quorumVoters, quorumBootstrapServers } = config.current;
+  const directory = raftLogDirectory(metadataLogDir);
+  const isDamaged =
+    error instanceof CorruptDataError &&
+    !(error instanceof UnknownFormatError) &&
+    error.file.startsWith(directory) &&
+    !error.file.endsWith('/quorum-state');
+  const hasCopies = !processRoles.has('controller') || Math.max(quorumVoters.size, quorumBootstrapServers.length) > 1;
+  if (!isDamaged || !hasCopies) return error;
+
+  requestReplacement(storage, directory, 'damaged');
+  return new ReplacedLogError(error.message, { cause: error });
 }
 
 /**

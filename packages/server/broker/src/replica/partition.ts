@@ -63,6 +63,11 @@ export class Partition {
   #durableLogStart: DurableLogStart;
   #isOffline = false;
   readonly #trust = new LogTrust();
+  /**
+   * True while this leader waits for a higher leader epoch, because its log already has the current one or a later one.
+   * That happens after the controllers were restored from a backup. Replicas could then no longer compare their logs.
+   */
+  #isEpochReused = false;
   /** Size of the log after the last append. */
   #lastSize: number;
   /** `min.insync.replicas` of the topic. */
@@ -87,7 +92,9 @@ export class Partition {
     this.#lastSize = log.size;
     this.#durableLogStart = this.#durableLogStartFrom(log.logStartOffset);
     this.minInsyncReplicas = minInsyncReplicas;
-    if (replica.registration.leader === environment.nodeId) this.#lead(true);
+    if (replica.registration.leader !== environment.nodeId) return;
+    this.#isEpochReused = (log.latestEpoch ?? -1) > this.leaderEpoch;
+    this.#lead(true);
   }
 
   /** The current log. It is replaced when the replica moves to another log directory. */
@@ -128,6 +135,11 @@ export class Partition {
     return this.#trust.isInDoubt && this.#leadership !== undefined && this.log.config.isTiered;
   }
 
+  /** True while a leader may not use its log yet. */
+  get #isSuspended(): boolean {
+    return this.#isEpochReused || this.isAwaitingHistory;
+  }
+
   /**
    * Lets a leader that `isAwaitingHistory` serve requests again. If `history` is null, the existing log is kept.
    * Otherwise the log restarts after the remote records that `history` describes.
@@ -143,7 +155,7 @@ export class Partition {
       if (!this.isLeader || this.log !== log) return;
     }
     if (history !== null) log.startAfter(history);
-    log.startLeaderEpoch(this.leaderEpoch);
+    if (!this.#isEpochReused) log.startLeaderEpoch(this.leaderEpoch);
     // The leader epochs and the producer state must be durable before any record is appended.
     if (history !== null) await new Promise((resolve) => log.flush(resolve));
     this.#trust.onVerified();
@@ -182,11 +194,13 @@ export class Partition {
     if (registration.partitionEpoch < (this.#leadership?.partitionEpoch ?? this.#registration.partitionEpoch))
       return false;
     const isElected = registration.leaderEpoch > this.#registration.leaderEpoch;
+    if (isElected) this.#isEpochReused = (this.log.latestEpoch ?? -1) >= registration.leaderEpoch;
     this.#registration = registration;
     if (registration.leader === this.#environment.nodeId) this.#lead(isElected);
     else if (this.#leadership !== undefined || isElected) {
       this.#leadership = undefined;
       this.#leaderHighWatermark = 0;
+      this.#isEpochReused = false;
       this.#failWaiters(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
     return true;
@@ -225,7 +239,7 @@ export class Partition {
   /** Code path: produce, step 5 — checks leadership and the size of the ISR. */
   #append(bytes: Uint8Array, acks: number, options: AppendOptions): PartitionAppendResult | null {
     const rejection =
-      this.#isOffline || this.isAwaitingHistory
+      this.#isOffline || this.#isSuspended
         ? rejectedAppend(ErrorCode.KAFKA_STORAGE_ERROR, null)
         : checkAppend(this.#leadership, acks, this.minInsyncReplicas, this.#name);
     const result = rejection ?? appendAsLeader(this.log, bytes, options);
@@ -327,6 +341,7 @@ export class Partition {
    * was about to join the ISR but has fallen behind. Call this method periodically.
    */
   shrinkIsr(): void {
+    this.#raiseReusedEpoch();
     const proposal = this.leadership?.proposeShrink(this.log.logEndOffset);
     if (proposal !== undefined) this.#propose(proposal);
     this.#onReplicationChanged();
@@ -367,7 +382,7 @@ export class Partition {
     if (this.#isOffline) return ErrorCode.KAFKA_STORAGE_ERROR;
     if (currentLeaderEpoch >= 0 && currentLeaderEpoch < this.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
     if (currentLeaderEpoch > this.leaderEpoch) return ErrorCode.UNKNOWN_LEADER_EPOCH;
-    if (this.isAwaitingHistory) return ErrorCode.KAFKA_STORAGE_ERROR;
+    if (this.#isSuspended) return ErrorCode.KAFKA_STORAGE_ERROR;
     return this.isLeader || !fromLeaderOnly ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
   }
 
@@ -457,11 +472,23 @@ export class Partition {
       isSoleReplica: this.#registration.replicas.length === 1,
       hasKeptLog: this.log.latestEpoch !== null || this.log.stagedEndOffset > 0,
     });
-    const startsEpoch = isElected && !this.isAwaitingHistory;
+    const startsEpoch = isElected && !this.#isSuspended;
     const epochStartOffset = startsEpoch ? this.log.startLeaderEpoch(this.leaderEpoch) : this.log.stagedEndOffset;
     this.#leadership.apply(this.#registration, epochStartOffset, isNewLeader);
     if (isNewLeader) this.watchers.invalidate();
     this.#onReplicationChanged();
+    this.#raiseReusedEpoch();
+  }
+
+  #raiseReusedEpoch(): void {
+    const { leadership, leaderEpoch, log } = this;
+    if (!this.#isEpochReused || leadership === undefined) return;
+    this.#environment.proposeIsr(leadership.proposeEpoch((log.latestEpoch ?? 0) + 1), (result) => {
+      if (!('isr' in result) || this.leaderEpoch !== leaderEpoch || !this.isLeader) return;
+      // A JVM controller ignores the request. Go on in the reused epoch, as a JVM broker does.
+      this.#isEpochReused = false;
+      orStorageError(() => this.#lead(true));
+    });
   }
 
   #onFollowerFetch(follower: FollowerState, fetch: Parameters<Leadership['onFetch']>[1]): void {

@@ -1,10 +1,12 @@
-/** Checks that this software understands the metadata on disk, without changing a file. */
+/** Reads the metadata on disk without changing a file. */
 import { UnknownFormatError } from '@skarab/base';
 import { raftLogDirectory, visitStoredValues } from '@skarab/raft';
 import type { Storage } from '@skarab/storage';
+import { MetadataDelta } from '../core/delta/metadata-delta.ts';
 import { supportedFeatureRanges } from '../core/feature/feature.ts';
 import { METADATA_VERSION_FEATURE } from '../core/feature/metadata-version.ts';
 import { unsupportedLevel } from '../core/feature/version-range.ts';
+import { EMPTY_IMAGE, type MetadataImage } from '../core/image/metadata-image.ts';
 import { decodeMetadataRecord, metadataRecordType } from '../core/record/serde.ts';
 import { readBootstrap } from './bootstrap-file.ts';
 
@@ -40,4 +42,15 @@ export function checkStoredMetadata(storage: Storage, logDir: string, areUnstabl
     if (type === 'FeatureLevelRecord') check(data.name, data.featureLevel, bootstrap!.source);
   }
   for (const problem of problems.values()) throw problem;
+}
+
+/**
+ * Returns the image after all records in the directory of a metadata log, committed or not.
+ *
+ * @throws StorageError if a file cannot be read.
+ */
+export function readStoredImage(storage: Storage, directory: string): MetadataImage {
+  const delta = new MetadataDelta(EMPTY_IMAGE);
+  visitStoredValues(storage, directory, (value) => delta.replay(decodeMetadataRecord(value)));
+  return delta.apply(EMPTY_IMAGE.provenance);
 }

@@ -33,6 +33,15 @@ export async function markLogAsLost(storage: Storage, directory: string): Promis
   await storage.replaceFileDurably(pathIn(directory), Buffer.from(UNKNOWN));
 }
 
+/**
+ * Lets a stopped voter take part in elections with the records that it still has.
+ *
+ * @throws StorageError
+ */
+export function forgetCommittedOffset(storage: Storage, directory: string): void {
+  storage.delete(pathIn(directory));
+}
+
 /** @throws NewerFormatError */
 export function checkCommittedOffsetVersion(storage: Storage, directory: string): void {
   const path = pathIn(directory);
@@ -43,7 +52,6 @@ export class CommittedOffsetFile {
   readonly #storage: Storage;
   readonly #directory: string;
   readonly #file: StorageFile;
-  /** The log has all committed records before this offset. */
   #offset = 0;
   /**
    * True while the stored offset is beyond the end of the log. The file must then stay unchanged, so that the next
@@ -76,18 +84,14 @@ export class CommittedOffsetFile {
     const loss = stored === 'unknown' ? 'it replaces one that was lost' : `it was committed up to ${stored}`;
     throw new StateError(
       `The metadata log ends at offset ${logEndOffset}, but ${loss}, and no other voter has it. ` +
-        `Restore ${this.#directory} from a backup. To go on with the older topics, configurations and ACLs, delete ${this.path}.`,
+        `Restore ${this.#directory} from a backup. To go on with the older topics, configurations and ACLs, run ` +
+        'skarab repair --config SERVER_PROPERTIES --accept-loss.',
     );
   }
 
-  /** @throws StateError if truncating the log to `offset` would remove committed records. */
-  checkTruncation(offset: number, knownCommittedOffset = 0): void {
-    const committed = Math.max(this.#offset, knownCommittedOffset);
-    if (offset >= committed) return;
-    throw new StateError(
-      `The leader's metadata log differs from offset ${offset} on, but this node's was committed up to ${committed}. ` +
-        `If the controllers were formatted or restored on purpose, delete ${this.#directory} on this node.`,
-    );
+  /** The log has all committed records before this offset. */
+  get offset(): number {
+    return this.#offset;
   }
 
   /** Call it when the log has all committed records again. */

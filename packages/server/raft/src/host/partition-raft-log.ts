@@ -12,6 +12,7 @@ import { CLUSTER_METADATA_TOPIC } from '../core/describe-quorum.ts';
 import type { OffsetAndEpoch } from '../core/offset-and-epoch.ts';
 import { MAX_BATCH_SIZE_BYTES } from '../core/snapshot-batches.ts';
 import type { RaftLog } from '../ports.ts';
+import { replaceIfRequested } from './log-replacement.ts';
 
 interface RaftLogOptions {
   /** `metadata.log.segment.bytes`; default 1 GiB. */
@@ -34,6 +35,7 @@ export function raftLogDirectory(logDir: string): string {
  * @throws CorruptDataError if the log is damaged.
  */
 export async function openRaftLog(host: LogHost, logDir: string, options: RaftLogOptions = {}): Promise<RaftLog> {
+  await replaceIfRequested(host.storage, raftLogDirectory(logDir));
   const config = {
     ...defaultLogConfig,
     maxMessageBytes: MAX_BATCH_SIZE_BYTES,

@@ -26,6 +26,7 @@ import { IncomingRequests } from './incoming-requests.ts';
 import { LeaderNotifier } from './leader-notifier.ts';
 import type { LeaderAndEpoch, RaftListener } from './listener.ts';
 import { LogDelivery } from './log-delivery.ts';
+import { ReplacedLogError, requestReplacement } from './log-replacement.ts';
 import { Progress } from './progress.ts';
 import { QuorumStatistics } from './quorum-statistics.ts';
 import type { RaftNodeOptions } from './raft-node-options.ts';
@@ -41,7 +42,8 @@ const CLEANUP_INTERVAL_MS = 60_000;
 const SHUTDOWN_TIMEOUT_MS = 5000;
 const LOST_RECORDS =
   'this controller has lost committed metadata, and does not vote until it has caught up with a leader. Start the other ' +
-  'voters. If too few of them are left, stop this node and delete this file; the latest changes may then be rolled back';
+  'voters. If too few of them are left, stop this node and run skarab repair --config SERVER_PROPERTIES ' +
+  '--accept-loss; the latest changes may then be rolled back';
 
 /** Position of an appended batch. */
 export interface AppendedBatch {
@@ -373,12 +375,12 @@ export class RaftNode {
       case 'truncate':
       case 'beginSnapshot': {
         const offset = effect.kind === 'truncate' ? effect.offset : effect.id.offset;
-        this.#committed.checkTruncation(offset);
+        this.#checkTruncation(offset, this.#committed.offset);
         this.#durableOffset = Math.min(this.#durableOffset, offset);
         break;
       }
       case 'reportOtherHistory':
-        this.#committed.checkTruncation(effect.offset, effect.committedOffset);
+        this.#checkTruncation(effect.offset, effect.committedOffset);
         break;
       case 'reportCaughtUp':
         this.#committed.onCaughtUp();
@@ -388,6 +390,21 @@ export class RaftNode {
         this.#storeCommittedOffset();
         break;
     }
+  }
+
+  #checkTruncation(offset: number, committedOffset: number): void {
+    if (offset >= committedOffset) return;
+    const { storage, directory } = this.#options;
+    const problem = `The leader's metadata log differs from offset ${offset} on, but this node's was committed up to ${committedOffset}.`;
+    // A restored quorum elects a new leader, so one in its first epoch is newly formatted, and knows none of the topics.
+    if (this.#core.epoch <= 1) {
+      throw new StateError(
+        `${problem} The controllers have been formatted: mount or restore their disks. To give up all topics instead, delete ${directory} on this node.`,
+      );
+    }
+
+    requestReplacement(storage, directory, 'rolled-back');
+    throw new ReplacedLogError(`${problem} The node fetches the metadata again when it starts.`);
   }
 
   #checkLeads(epoch: number): void {

@@ -1,0 +1,118 @@
+/**
+ * The metadata that a node had before the controllers were restored from an older backup.
+ *
+ * Suppose that a topic's retention was raised from a day to a year after that backup. The restored configuration would
+ * delete its records at once. So the longer retention applies until an operator discards the old metadata. If the
+ * rollback has changed nothing that a user had set, the old metadata is discarded at once.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { silentLogger } from '@skarab/base';
+import {
+  type BrokerConfig,
+  ConfigResourceType,
+  type DynamicBrokerConfig,
+  resolveTopicConfig,
+  type TopicConfig,
+} from '@skarab/config';
+import { type MetadataImage, readStoredImage } from '@skarab/metadata';
+import type { QuarantineReport } from '@skarab/protocol/repair';
+import { raftLogDirectory, replacedLogDirectory } from '@skarab/raft';
+import type { Storage } from '@skarab/storage';
+import { applyBrokerConfigs } from '../metadata/dynamic-config-publisher.ts';
+import type { NodeEnvironment } from '../node/node-environment.ts';
+
+interface Former {
+  readonly image: MetadataImage;
+  readonly defaults: BrokerConfig;
+  readonly report: QuarantineReport;
+}
+
+const MAX_NAMED = 10;
+
+export class MetadataRollback {
+  readonly #storage: Storage;
+  #former: Former | undefined;
+
+  /**
+   * Compares the log that was set aside, if there is one, with the current metadata. `former` is a configuration without
+   * dynamic values.
+   *
+   * @throws StorageError
+   */
+  static async load(
+    { storage, logger }: NodeEnvironment,
+    former: DynamicBrokerConfig,
+    current: MetadataImage,
+  ): Promise<MetadataRollback | undefined> {
+    const { metadataLogDir, nodeId } = former.current;
+    const path = replacedLogDirectory(raftLogDirectory(metadataLogDir), 'rolled-back');
+    const status = storage.status(path);
+    if (status === null) return undefined;
+
+    const image = readStoredImage(storage, path);
+    const changes = findChanges(image, current);
+    if (changes.length === 0) return void (await storage.remove(path));
+
+    const more = changes.length > MAX_NAMED ? [`${changes.length - MAX_NAMED} more`] : [];
+    const reason = `the controllers have lost changes of ${[...changes.slice(0, MAX_NAMED), ...more].join(', ')}`;
+    logger.error({ path, reason }, 'the metadata was rolled back. Repeat the lost changes, then run skarab repair');
+    for (const name of ['', String(nodeId)]) applyBrokerConfigs(former, image, name, silentLogger);
+    const bytes = storage.list(path).reduce((sum, { name }) => sum + storage.status(`${path}/${name}`)!.size, 0);
+    const report = { topic: '__cluster_metadata', partition: 0, path, bytes, sinceMs: status.modifiedMs, reason };
+    return new MetadataRollback(storage, { image, defaults: former.current, report });
+  }
+
+  private constructor(storage: Storage, former: Former) {
+    this.#storage = storage;
+    this.#former = former;
+  }
+
+  /** Undefined once the old metadata is discarded. */
+  get report(): QuarantineReport | undefined {
+    return this.#former?.report;
+  }
+
+  /** Returns a configuration that deletes only what both the current and the former one would delete. */
+  withLongerRetention(topic: string, config: TopicConfig): TopicConfig {
+    if (this.#former?.image.topics.byName.has(topic) !== true) return config;
+    const former = resolveTopicConfig(
+      this.#former.image.configs.get(ConfigResourceType.TOPIC, topic),
+      this.#former.defaults,
+    );
+    const longer = (a: number, b: number): number => (a < 0 || b < 0 ? -1 : Math.max(a, b));
+    return {
+      ...config,
+      delete: config.delete && former.delete,
+      compact: config.compact && former.compact,
+      retentionMs: longer(config.retentionMs, former.retentionMs),
+      retentionBytes: longer(config.retentionBytes, former.retentionBytes),
+    };
+  }
+
+  /** @throws StorageError */
+  async discard(): Promise<void> {
+    if (this.#former !== undefined) await this.#storage.remove(this.#former.report.path);
+    this.#former = undefined;
+  }
+}
+
+/** Names what users had set in `former`, and what differs in `current`. */
+function findChanges(former: MetadataImage, current: MetadataImage): string[] {
+  const changes = new Set<string>();
+  const aclsOf = ({ acls }: MetadataImage) => new Set(Array.from(acls.acls.values(), (acl) => JSON.stringify(acl)));
+  const usersOf = ({ scram }: MetadataImage) => new Set(scram.credentials.values());
+  if (!isDeepStrictEqual(aclsOf(former), aclsOf(current))) changes.add('ACLs');
+  if (!isDeepStrictEqual(usersOf(former), usersOf(current))) changes.add('SCRAM credentials');
+
+  for (const { id, name, partitions } of former.topics.byId.values())
+    if ((current.topics.byId.get(id)?.partitions.length ?? 0) < partitions.length) changes.add(`topic ${name}`);
+  for (const {
+    resource: { type, name },
+  } of [...former.configs, ...current.configs]) {
+    const isTopic = type === ConfigResourceType.TOPIC;
+    if (isTopic && !former.topics.byName.has(name)) continue;
+    if (!isDeepStrictEqual(former.configs.get(type, name), current.configs.get(type, name)))
+      changes.add(isTopic ? `topic ${name}` : 'dynamic configurations');
+  }
+  return [...changes];
+}
