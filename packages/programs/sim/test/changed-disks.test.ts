@@ -3,10 +3,12 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Admin } from '../src/clients/admin.ts';
 import { Producer } from '../src/clients/producer.ts';
+import { untilRecovered } from '../src/cluster/recovery.ts';
 import type { SimNode } from '../src/cluster/sim-node.ts';
 import { Simulation } from '../src/cluster/simulation.ts';
 import { registrations } from '../src/scenarios/victims.ts';
 import { FIRST_CLIENT, RECOVERY_MS } from '../src/workloads/workload.ts';
+import { takeSnapshot } from '../src/world/volume-snapshot.ts';
 
 const TOPIC = 'orders';
 
@@ -25,10 +27,15 @@ async function filledCluster(t: TestContext, nodes: number, properties: Record<s
   const admin = new Admin(simulation, FIRST_CLIENT);
   const run = <Result>(work: Promise<Result>) => simulation.run('a step of the test', work, 2 * RECOVERY_MS);
   await run(admin.createTopic(TOPIC, { partitions: 1, replicationFactor: nodes }, {}));
-  const producer = new Producer(simulation, FIRST_CLIENT + 1, TOPIC, 0);
-  producer.start();
-  await simulation.pass(1000);
-  await run(producer.stop());
+  let lastClient = FIRST_CLIENT;
+  const produce = async (): Promise<number> => {
+    const producer = new Producer(simulation, ++lastClient, TOPIC, 0);
+    producer.start();
+    await simulation.pass(1000);
+    await run(producer.stop());
+    return producer.acknowledged.length;
+  };
+  const records = await produce();
   await simulation.pass(2000);
 
   const restart = async (node: SimNode, meanwhile: () => unknown): Promise<void> => {
@@ -43,7 +50,7 @@ async function filledCluster(t: TestContext, nodes: number, properties: Record<s
     );
     await simulation.pass(2000);
   };
-  return { simulation, admin, run, restart, node: simulation.node(1), records: producer.acknowledged.length };
+  return { simulation, admin, run, restart, produce, node: simulation.node(1), records };
 }
 
 const endOn = ({ kafka }: SimNode): number | undefined => kafka?.broker?.replicas.get(TOPIC, 0)?.log.logEndOffset;
@@ -154,6 +161,14 @@ for (const [what, remedy] of Object.entries(remedies)) {
     assert.equal(endOn(node), 0);
   });
 
+  test(`starts the last copy empty after an unclean election if ${what}`, async (t) => {
+    const { simulation, admin, run, node, restart } = await filledCluster(t, 1);
+    await restart(node, withoutDisk(node));
+    await run(admin.electUncleanly(TOPIC, 0));
+    await untilRecovered(simulation);
+    assert.equal(endOn(node), 0);
+  });
+
   test(`copies the records from another replica if ${what}`, async (t) => {
     const { node, restart, records } = await filledCluster(t, 3);
     await restart(node, withoutDisk(node));
@@ -173,6 +188,15 @@ async function restartAllWith({ simulation, run }: FilledCluster, damage: (node:
   }
 }
 
+/** Like `restartAllWith`, but node 1 first commits records that no other replica has. */
+async function restartLastCopyWith(cluster: FilledCluster, damage: (node: SimNode) => void): Promise<void> {
+  for (const follower of cluster.simulation.nodes.slice(1)) await cluster.run(follower.stop());
+  await cluster.produce();
+  await restartAllWith(cluster, damage);
+}
+
+const quarantinedOn = ({ kafka }: SimNode): number => kafka!.broker!.logs.quarantined().length;
+
 const damages: Readonly<Record<string, (node: SimNode) => void>> = {
   removed: ({ storage }) => void storage.delete(`/more/${TOPIC}-0`),
   cut: ({ storage }) => {
@@ -189,11 +213,19 @@ for (const [what, damage] of Object.entries(damages)) {
     assert.deepEqual(cluster.simulation.nodes.map(endOn), Array(3).fill(cluster.records));
   });
 
-  test(`waits for the election of another replica if the log of the only eligible leader was ${what}`, async (t) => {
+  test(`elects a replica that has all records if the log of the only eligible leader was ${what}`, async (t) => {
+    const cluster = await filledCluster(t, 3, { 'min.insync.replicas': '1' }, 1);
+    await restartAllWith(cluster, damage);
+    await untilRecovered(cluster.simulation);
+    assert.deepEqual(cluster.simulation.nodes.map(endOn), Array(3).fill(cluster.records));
+  });
+
+  test(`waits for an unclean election if the last copy of some records was ${what}`, async (t) => {
     const cluster = await filledCluster(t, 3, { 'min.insync.replicas': '1' }, 1);
     const { simulation, admin, run, node, restart, records } = cluster;
-    await restartAllWith(cluster, damage);
+    await restartLastCopyWith(cluster, damage);
     await restart(node, () => {});
+    await simulation.pass(5000);
     assert.equal(registrations(simulation, TOPIC)[0]!.leader, -1);
 
     await run(admin.electUncleanly(TOPIC, 0));
@@ -231,33 +263,55 @@ const gaps: Readonly<Record<string, (node: SimNode) => void>> = {
     node.storage.delete('/more/.kafka_cleanshutdown');
     removeSegment(node, 0, ['.log']);
   },
+  'a .log file in the middle after a crash': (node) => {
+    node.storage.delete('/more/.kafka_cleanshutdown');
+    removeSegment(node, 1, ['.log']);
+  },
+  'all files of its first segment after a crash': (node) => {
+    node.storage.delete('/more/.kafka_cleanshutdown');
+    removeSegment(node, 0);
+  },
 };
 
 const SHORT_SEGMENTS = { 'log.roll.ms': '100', 'min.insync.replicas': '2' };
 const sizeOn = ({ kafka }: SimNode): number | undefined => kafka?.broker?.replicas.get(TOPIC, 0)?.log.size;
 
 for (const [what, damage] of Object.entries(gaps)) {
-  test(`keeps a replica that has lost ${what} offline until it is copied again`, async (t) => {
+  test(`copies a replica again that has lost ${what}`, async (t) => {
     const cluster = await filledCluster(t, 3, SHORT_SEGMENTS, 1);
-    const { simulation, node, restart } = cluster;
-    const size = sizeOn(node);
+    const size = sizeOn(cluster.node);
     await restartAllWith(cluster, damage);
-    await restart(node, () => {});
-    await simulation.pass(15_000);
-    assert.deepEqual(simulation.nodes.map(sizeOn), [undefined, size, size]);
-    assert.deepEqual(registrations(simulation, TOPIC)[0]!.isr.toSorted(), [2, 3]);
-
-    await restart(node, () => node.storage.delete(`/more/${TOPIC}-0`));
-    await simulation.until('the replica is complete', () => sizeOn(node) === size, RECOVERY_MS);
+    await untilRecovered(cluster.simulation);
+    assert.deepEqual(cluster.simulation.nodes.map(sizeOn), [size, size, size]);
   });
 }
 
-test('is not ready at once with a marked replica, and deletes it with its topic', async (t) => {
-  const cluster = await filledCluster(t, 3, SHORT_SEGMENTS, 1);
-  const { simulation, admin, run, restart } = cluster;
+test('keeps the log of a follower that has lost only what its leader has deleted', async (t) => {
+  const { simulation, restart, records } = await filledCluster(t, 3, SHORT_SEGMENTS, 1);
   const node = simulation.node(2);
-  await restart(node, () => removeSegment(node, 0));
-  assert.match(String(node.kafka!.reasonNotReady), /not yet in the ISR of orders-0/);
+  await restart(node, () => {
+    removeSegment(node, 0);
+    const leader = simulation.node(registrations(simulation, TOPIC)[0]!.leader);
+    leader.kafka!.broker!.replicas.get(TOPIC, 0)!.deleteRecordsBefore(records - 1);
+  });
+  await untilRecovered(simulation);
+  assert.deepEqual([endOn(node), quarantinedOn(node)], [records, 0]);
+});
+
+test('goes on if the first segment was removed from all replicas', async (t) => {
+  const cluster = await filledCluster(t, 3, SHORT_SEGMENTS, 1);
+  const { simulation, records } = cluster;
+  await restartAllWith(cluster, () => simulation.nodes.map((node) => removeSegment(node, 0)));
+  await untilRecovered(simulation);
+  assert.deepEqual(simulation.nodes.map(endOn), Array(3).fill(records));
+});
+
+const ONE_COPY = { ...SHORT_SEGMENTS, 'min.insync.replicas': '1' };
+
+test('deletes a damaged replica with its topic', async (t) => {
+  const cluster = await filledCluster(t, 3, ONE_COPY, 1);
+  const { simulation, admin, run, node } = cluster;
+  await restartLastCopyWith(cluster, gaps['its first segment']!);
   assert.equal(node.kafka!.broker!.missingReplicas.length, 1);
 
   await run(admin.deleteTopic(TOPIC));
@@ -265,14 +319,20 @@ test('is not ready at once with a marked replica, and deletes it with its topic'
   assert.deepEqual(node.kafka!.broker!.missingReplicas, []);
 });
 
-test('serves the last copy without its first segment once the marker is deleted', async (t) => {
-  const cluster = await filledCluster(t, 3, { ...SHORT_SEGMENTS, 'min.insync.replicas': '1' }, 1);
+test('waits while no replica has all records, and goes on once the segment is restored', async (t) => {
+  const cluster = await filledCluster(t, 3, ONE_COPY, 1);
   const { simulation, node, restart } = cluster;
-  await restartAllWith(cluster, gaps['its first segment']!);
+  const path = `${segmentsOn(node)[0]}.log`;
+  await restartLastCopyWith(cluster, ({ storage }) => storage.rename(path, '/backup'));
+  await restart(node, () => {});
   assert.equal(registrations(simulation, TOPIC)[0]!.leader, -1);
 
-  await restart(node, () => node.storage.delete(`/more/${TOPIC}-0/missing-records`));
-  await simulation.until('a leader', () => registrations(simulation, TOPIC)[0]!.leader === 1, RECOVERY_MS);
+  await restart(node, () => node.storage.rename('/backup', path));
+  await untilRecovered(simulation);
+  assert.deepEqual(
+    simulation.nodes.map(({ kafka }) => kafka!.broker!.replicas.get(TOPIC, 0)!.log.logStartOffset),
+    [0, 0, 0],
+  );
 });
 
 test('serves what is left of a sole replica', async (t) => {
@@ -328,10 +388,79 @@ test('stops a running broker when the only controller returns with an earlier me
   assert.match(String(simulation.failures[0]?.error), /The leader's metadata log differs from offset/);
 });
 
+test('replaces a damaged metadata log with that of the other voters', async (t) => {
+  const { simulation, restart } = await filledCluster(t, 3, { 'metadata.log.max.snapshot.interval.ms': '500' });
+  for (const node of simulation.nodes) {
+    await restart(node, () => {
+      const directory = '/data/__cluster_metadata-0';
+      for (const { name } of node.storage.list(directory))
+        if (name.endsWith('.checkpoint') && Number.parseInt(name, 10) > 0)
+          node.storage.file(`${directory}/${name}`).write([new Uint8Array(9).fill(7)], 70);
+    });
+    await untilRecovered(simulation);
+    assert.notEqual(node.storage.status('/data/__cluster_metadata-0/damaged'), null);
+  }
+});
+
+/** Restores the metadata of node 1, the only voter, to its state before `change`. */
+async function rollBack({ simulation, node }: FilledCluster, change: () => Promise<unknown>): Promise<void> {
+  const restore = takeSnapshot(node.storage, '/data/__cluster_metadata-0');
+  await change();
+  await simulation.pass(2000);
+  simulation.close();
+  restore();
+  simulation.invariants.forgetHistory();
+  for (const each of simulation.nodes) each.start();
+  await untilRecovered(simulation);
+}
+
+test('leaves nothing to clean up after a rollback of idle metadata', async (t) => {
+  const cluster = await filledCluster(t, 2, {}, 1);
+  await rollBack(cluster, async () => {});
+  const broker = cluster.simulation.node(2);
+  assert.deepEqual(
+    [endOn(broker), broker.storage.status('/data/__cluster_metadata-0/rolled-back')],
+    [cluster.records, null],
+  );
+});
+
+test('keeps the longer retention after a rollback of the metadata, also after a restart', async (t) => {
+  const cluster = await filledCluster(t, 2, {}, 1);
+  const { simulation, admin, run, restart } = cluster;
+  await rollBack(cluster, () => run(admin.configureBrokers({ 'log.retention.ms': '-1' })));
+  await restart(simulation.node(2), () => {});
+  assert.equal(simulation.node(2).kafka!.broker!.replicas.get(TOPIC, 0)!.log.config.retentionMs, -1);
+});
+
+test('uses no leader epoch twice after a rollback of the metadata', async (t) => {
+  const cluster = await filledCluster(t, 3, {}, 1);
+  const { simulation, run, produce } = cluster;
+  const partition = () => registrations(simulation, TOPIC)[0]!;
+  await rollBack(cluster, async () => {
+    await run(simulation.node(partition().leader).kafka!.broker!.replicas.get(TOPIC, 0)!.requestLeaderEpoch(20));
+    await produce();
+  });
+  await produce();
+  assert.ok(partition().leaderEpoch > 20);
+});
+
+test('does not follow a controller that was formatted with the same cluster ID', async (t) => {
+  const { simulation, node, restart } = await filledCluster(t, 2, {}, 1);
+  simulation.mayFail = true;
+  simulation.invariants.check = () => {};
+  await restart(node, () => {
+    for (const directory of ['/data', '/more']) node.storage.delete(directory);
+    return node.format();
+  });
+  await restart(simulation.node(2), () => {});
+  assert.match(String(simulation.failures.at(-1)?.error), /The controllers have been formatted/);
+  assert.notEqual(simulation.node(2).storage.status(`/more/${TOPIC}-0`), null);
+});
+
 test('prefers a replica with a log to an empty one, also if the topic accepts a loss', async (t) => {
   const cluster = await filledCluster(t, 3, { 'min.insync.replicas': '1' }, 1);
   const { simulation, admin, run, records } = cluster;
-  await restartAllWith(cluster, damages['removed']!);
+  await restartLastCopyWith(cluster, damages['removed']!);
   await run(admin.configureTopic(TOPIC, { 'unclean.leader.election.enable': 'true' }));
   await simulation.pass(2000);
   await run(admin.electUncleanly(TOPIC, 0));
@@ -343,14 +472,12 @@ test('quarantines committed records if the only eligible leader has lost them wi
   const cluster = await filledCluster(t, 3, { 'min.insync.replicas': '1' }, 1);
   await restartAllWith(cluster, (node) => {
     damages['removed']!(node);
+    node.storage.makeDirectory(`/more/${TOPIC}-0`);
     node.storage.delete('/more/replication-offset-checkpoint');
   });
   const { nodes } = cluster.simulation;
   assert.deepEqual(nodes.map(endOn), [0, 0, 0]);
-  assert.deepEqual(
-    nodes.map(({ kafka }) => kafka!.broker!.logs.quarantined().length),
-    [0, 1, 1],
-  );
+  assert.deepEqual(nodes.map(quarantinedOn), [0, 1, 1]);
 });
 
 test('suspends retention while its dynamic default cannot be applied', async (t) => {

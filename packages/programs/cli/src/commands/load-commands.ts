@@ -13,6 +13,7 @@ const OWN_COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   rebalance: async () => (await import('../rebalance/rebalance-command.ts')).rebalanceCommand,
   operator: async () => (await import('../operator/operator-command.ts')).operatorCommand,
   doctor: async () => (await import('./doctor-command.ts')).doctorCommand,
+  repair: async () => (await import('../repair/repair-command.ts')).repairCommand,
   'verify-cdc': async () => (await import('../connect/verify-cdc-command.ts')).verifyCdcCommand,
   'verify-storage': async () => (await import('../tiered/verify-storage-command.ts')).verifyStorageCommand,
   'rebuild-tiered': async () => (await import('../tiered/rebuild-command.ts')).rebuildCommand,

@@ -112,12 +112,14 @@ export function topicFindings({ topics, brokers }: Pick<MetadataResponse, 'topic
   const onOneHost = partitions.filter(({ replicaNodes }) => sharesHost(replicaNodes, hosts)).map(nameOf);
   const findings: Finding[] = [];
   if (offline.length > 0) {
-    const advice = 'They can be neither written nor read: start the brokers that have their replicas.';
+    const advice =
+      'They can be neither written nor read: start the brokers that have their replicas, or run skarab repair.';
     findings.push(failed('Topics', `no leader: ${listed(offline, ', ', MAX_NAMES)}`, advice));
   }
 
   if (lagging.length > 0) {
-    const advice = 'Another failure could make them unavailable: look for brokers that are down, slow or full.';
+    const advice =
+      'Another failure could make them unavailable: look for brokers that are down, slow or full, or run skarab repair.';
     findings.push(warning('Topics', `under-replicated: ${listed(lagging, ', ', MAX_NAMES)}`, advice));
   }
 

@@ -2,7 +2,7 @@
  * AlterReplicaLogDirs (34), versions 1-2: moves replicas between the log directories of this broker (KIP-113). The move
  * continues after the response, and DescribeLogDirs reports its progress.
  *
- * v2 flexible.
+ * v2 flexible. With a tagged field that only Skarab knows, the request deletes a quarantined directory instead.
  */
 import { StorageError } from '@skarab/base';
 import { canHaveFuture, type LogManager } from '@skarab/log';
@@ -13,6 +13,7 @@ import {
   ErrorCode,
   newAlterReplicaLogDirsResponse,
 } from '@skarab/protocol';
+import { asksToDiscard } from '@skarab/protocol/repair';
 import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
 import type { DirectoryMover } from '../replica/directory-mover.ts';
@@ -24,6 +25,7 @@ interface AlterReplicaLogDirsDependencies {
   readonly replicas: ReplicaSet;
   readonly mover: DirectoryMover;
   readonly isCordoned: (directory: string) => boolean;
+  readonly discard: (quarantinedPath: string) => Promise<ErrorCode>;
 }
 
 export function alterReplicaLogDirsHandler(
@@ -32,10 +34,12 @@ export function alterReplicaLogDirsHandler(
   return {
     api: alterReplicaLogDirsApi,
     handle: (context, request) => {
-      const mayAlter = context.isAuthorizedForCluster('ALTER');
-      return respond(request, (path, topic, partition) =>
-        mayAlter ? move(deps, path, topic, partition) : ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
-      );
+      if (!context.isAuthorizedForCluster('ALTER'))
+        return respond(request, () => ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+      if (!asksToDiscard(request))
+        return respond(request, (path, topic, partition) => move(deps, path, topic, partition));
+      if (request.dirs.length !== 1) return respond(request, () => ErrorCode.INVALID_REQUEST);
+      return deps.discard(request.dirs[0]!.path).then((errorCode) => respond(request, () => errorCode));
     },
     failure: (request, errorCode) => respond(request, () => errorCode),
   };

@@ -3,12 +3,12 @@
  * kafka-names.ts). Values are computed on each scrape.
  */
 import type { Clock } from '@skarab/base';
-import type { LogManager } from '@skarab/log';
 import type { MetricsRegistry } from '@skarab/telemetry';
 import type { BrokerLifecycle, LifecycleState } from '../lifecycle/broker-lifecycle.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
 import type { BrokerCoordinators } from '../node/broker-coordinators.ts';
 import type { BrokerReplication } from '../node/broker-replication.ts';
+import { listQuarantined, type QuarantineOwners } from '../repair/quarantined-files.ts';
 import type { ReplicaSet } from '../replica/replica-set.ts';
 import { addDeadLetterMetrics } from './dead-letter-metrics.ts';
 import { addDescriptionMetrics } from './description-metrics.ts';
@@ -20,13 +20,12 @@ import { addReplicaMetrics, addReplicationQuotas } from './replica-metrics.ts';
 import { addRequestPathMetrics, type RequestPathDependencies } from './request-path-metrics.ts';
 import { addTopicMetrics } from './topic-metrics.ts';
 
-export interface BrokerMetricsDependencies extends RequestPathDependencies {
+export interface BrokerMetricsDependencies extends RequestPathDependencies, QuarantineOwners {
   readonly nodeId: number;
   readonly metadata: MetadataCache;
   readonly replicas: ReplicaSet;
-  readonly replication: Pick<BrokerReplication, 'isrUpdates' | 'manager' | 'maxLag' | 'minFetchRate' | 'quotas'>;
+  readonly replication: Pick<BrokerReplication, 'isrUpdates' | 'repair' | 'maxLag' | 'minFetchRate' | 'quotas'>;
   readonly lifecycle: BrokerLifecycle;
-  readonly logs: LogManager;
   readonly coordinators: Pick<BrokerCoordinators, 'groups' | 'transactions' | 'endOffsets' | 'deadLetterQueues'>;
   readonly clock: Clock;
 }
@@ -49,6 +48,11 @@ export function addBrokerMetrics(metrics: MetricsRegistry, deps: BrokerMetricsDe
   addReplicaMetrics(metrics, replicas, replication);
   addReplicationQuotas(metrics, () => replication.quotas, clock);
   addLogMetrics(metrics, logs, clock);
+  metrics.gauge(
+    'skarab_log_quarantined_directories',
+    'Directories with records or metadata that were set aside instead of being deleted. skarab repair lists them.',
+    () => listQuarantined(deps).length,
+  );
   addGroupMetrics(metrics, { groups: coordinators.groups.view, endOffsets: coordinators.endOffsets, clock });
   addDescriptionMetrics(metrics, coordinators.groups.view);
   addDeadLetterMetrics(metrics, coordinators.deadLetterQueues);

@@ -25,11 +25,6 @@ function addDirectories(metrics: MetricsRegistry, logs: LogManager): void {
     ['logDirectory'],
     () => logs.directories.describe().map(({ path, isOnline }) => [{ logDirectory: path }, isOnline ? 0 : 1] as const),
   );
-  metrics.gauge(
-    'skarab_log_quarantined_directories',
-    'Directories named *-stray, with records that were set aside instead of being deleted.',
-    () => logs.quarantined().length,
-  );
 
   const space = (name: string, help: string, key: 'totalBytes' | 'usableBytes'): void => {
     function* series(): Generator<CollectedSeries> {

@@ -22,7 +22,7 @@ const FETCHER = { clientId: 'Replica', clientid: 'Replica' };
 export function addReplicaMetrics(
   metrics: MetricsRegistry,
   replicas: ReplicaSet,
-  replication: Pick<BrokerReplication, 'isrUpdates' | 'maxLag' | 'minFetchRate' | 'manager'>,
+  replication: Pick<BrokerReplication, 'isrUpdates' | 'maxLag' | 'minFetchRate' | 'repair'>,
 ): void {
   const counted = (name: string, help: string, isCounted: (partition: Partition) => boolean): void =>
     metrics.gauge(`kafka_server_replicamanager_${name}`, help, () => {

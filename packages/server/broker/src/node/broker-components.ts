@@ -145,7 +145,14 @@ function withListeners(options: BrokerOptions, components: CoordinatorDependenci
   });
 
   const { nodeId } = config.current;
-  addBrokerMetrics(metrics, { ...components, ...apis, nodeId, replicas: replication.replicas, clock });
+  addBrokerMetrics(metrics, {
+    ...components,
+    ...apis,
+    nodeId,
+    rollback: options.rollback,
+    replicas: replication.replicas,
+    clock,
+  });
   return { ...components, ...apis, listeners };
 }
 

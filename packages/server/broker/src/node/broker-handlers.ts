@@ -92,6 +92,7 @@ import type { StreamsTopicCreation } from '../metadata/streams-topic-creation.ts
 import { loadCounters } from '../metrics/load-counters.ts';
 import type { ClientQuotas } from '../quota/client-quotas.ts';
 import { createReplicaSelector } from '../replica/replica-selector.ts';
+import { discardQuarantined, listQuarantined } from '../repair/quarantined-files.ts';
 import type { BrokerOptions, CoordinatorDependencies } from './broker-stages.ts';
 
 interface BrokerHandlerDependencies extends BrokerOptions, CoordinatorDependencies {
@@ -187,13 +188,20 @@ export function brokerHandlers(deps: BrokerHandlerDependencies): AnyApiHandler[]
     deleteAclsHandler(controller, deps.authorizer),
     describeConfigsHandler({ nodeId, metadata, broker: config, logLevels, clock }),
     alterConfigsHandler(alterations, controller),
-    alterReplicaLogDirsHandler({ logs, metadata, replicas, mover, isCordoned: isCordonedDirectory }),
+    alterReplicaLogDirsHandler({
+      logs,
+      metadata,
+      replicas,
+      mover,
+      isCordoned: isCordonedDirectory,
+      discard: (path) => discardQuarantined(deps, replication, path),
+    }),
     describeLogDirsHandler({
       logs,
       replicas,
       isCordoned: isCordonedDirectory,
       counters: loadCounters(deps),
-      repairReport: () => ({ replicas: replication.repair.reports(), quarantined: [] }),
+      repairReport: () => ({ replicas: replication.repair.reports(), quarantined: listQuarantined(deps) }),
     }),
     createPartitionsHandler(controller),
     createDelegationTokenHandler(controller),

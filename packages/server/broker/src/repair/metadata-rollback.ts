@@ -16,7 +16,7 @@ import {
 } from '@skarab/config';
 import { type MetadataImage, readStoredImage } from '@skarab/metadata';
 import type { QuarantineReport } from '@skarab/protocol/repair';
-import { raftLogDirectory, replacedLogDirectory } from '@skarab/raft';
+import { CLUSTER_METADATA_TOPIC, raftLogDirectory, replacedLogDirectory } from '@skarab/raft';
 import type { Storage } from '@skarab/storage';
 import { applyBrokerConfigs } from '../metadata/dynamic-config-publisher.ts';
 import type { NodeEnvironment } from '../node/node-environment.ts';
@@ -58,7 +58,7 @@ export class MetadataRollback {
     logger.error({ path, reason }, 'the metadata was rolled back. Repeat the lost changes, then run skarab repair');
     for (const name of ['', String(nodeId)]) applyBrokerConfigs(former, image, name, silentLogger);
     const bytes = storage.list(path).reduce((sum, { name }) => sum + storage.status(`${path}/${name}`)!.size, 0);
-    const report = { topic: '__cluster_metadata', partition: 0, path, bytes, sinceMs: status.modifiedMs, reason };
+    const report = { topic: CLUSTER_METADATA_TOPIC, partition: 0, path, bytes, sinceMs: status.modifiedMs, reason };
     return new MetadataRollback(storage, { image, defaults: former.current, report });
   }
 

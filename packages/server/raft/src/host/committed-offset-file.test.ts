@@ -16,7 +16,7 @@ test('lets a replica that has lost committed records start only if another voter
   assert.deepEqual([reopened().load(9, false), reopened().load(10, true)], [true, false]);
 });
 
-test('refuses to truncate what was committed before the start', () => {
+test('remembers what was committed before the start', () => {
   const file = reopened();
   file.load(12, false);
   assert.equal(file.offset, 10);

@@ -17,7 +17,6 @@ import type { ReplicaReport } from './repair-report.ts';
 type LogEnd = Pick<ReplicaReport, 'lastEpoch' | 'endOffset'>;
 
 const UNKNOWN: LogEnd = { lastEpoch: Number.MAX_SAFE_INTEGER, endOffset: 0 };
-const EMPTY: LogEnd = { lastEpoch: -1, endOffset: 0 };
 
 const latestFirst = (a: LogEnd, b: LogEnd): number => b.lastEpoch - a.lastEpoch || b.endOffset - a.endOffset;
 
@@ -68,7 +67,7 @@ function committedBound(reports: readonly ReplicaReport[], unknownCount: number,
   const ends = [...intact, ...Array<LogEnd>(unknownCount).fill(UNKNOWN)].sort(latestFirst);
   // Each replica that has lost its end may have had one of the copies.
   const copies = Math.min(replicaCount, ...reports.map((one) => one.minInsyncReplicas)) - (replicaCount - ends.length);
-  const byCopies = ends[Math.max(copies, 1) - 1] ?? EMPTY;
+  const byCopies = (copies > 0 ? ends[copies - 1] : [...ends, ...reports].sort(latestFirst)[0])!;
   return [byCopies, ...intact.filter(({ isEligible }) => isEligible)].sort(latestFirst).at(-1)!;
 }
 

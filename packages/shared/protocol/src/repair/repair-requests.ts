@@ -35,7 +35,7 @@ export function designationOf(topicPartitions: Tagged): Designation | undefined 
   return { leader: view.getInt32(0), leaderEpoch: view.getInt32(4) };
 }
 
-/** With this field, the paths in an AlterReplicaLogDirs request are quarantined directories to delete. */
+/** With this field, the only path in an AlterReplicaLogDirs request is a quarantined directory to delete. */
 export const DISCARD_REQUEST = withRepairField();
 
 export function asksToDiscard(request: Tagged): boolean {

@@ -61,7 +61,7 @@ export function partitionFindings({ name, partitions, minIsr, addedReplicas }: T
       severity: 'critical',
       text: `The topic ${name} has ${count} without a leader, which nobody can read or write.`,
       plural: 'topics have partitions without a leader, which nobody can read or write',
-      nextStep: `Start ${brokers}, and check the disks there.`,
+      nextStep: `Start ${brokers}, and check the disks there. \`skarab repair\` shows why each replica is offline.`,
     })),
     ...report(kinds.get('rejecting'), (count, brokers) => ({
       severity: 'critical',
