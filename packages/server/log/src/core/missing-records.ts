@@ -71,6 +71,7 @@ export function inspectFiles(state: LogState, found: FoundFiles): ExpectedOffset
   // A crash can interrupt retention before the leader epochs are written, but the `.deleted` files are then still there.
   const hasLostStart =
     !state.config.isTiered &&
+    !state.config.deletesRemote &&
     Math.max(logStartOffset, firstEpochOffset) < firstOffset &&
     !deleted.some((offset) => offset < firstOffset);
   if (!hasLostStart && orphans.length === 0) return known;
