@@ -1,6 +1,8 @@
 /**
  * Slow, full and failing disks.
  */
+import { untilRecovered } from '../cluster/recovery.ts';
+import { RECOVERY_MS } from '../workloads/workload.ts';
 import type { Scenario } from './scenario.ts';
 import { between, someLeader, someNode } from './victims.ts';
 
@@ -54,6 +56,33 @@ export const logDirFailure: Scenario = {
       await simulation.pass(between(simulation, 10, 2000));
       node?.start();
       await simulation.pass(between(simulation, 500, 4000));
+    }
+  },
+};
+
+/** A disk turns read-only. Its node must exit, or go on without it, until it is restarted with a repaired disk. */
+export const readOnlyDisk: Scenario = {
+  name: 'read-only-disk',
+  draw: (random) => ({
+    properties: { 'metadata.log.dir': '/data', 'log.dirs': ['/data', '/more', '/data,/more'][random.int(3)]! },
+  }),
+  async disrupt({ simulation }) {
+    simulation.mayFail = true;
+    for (let round = 0; round < 2; round++) {
+      const node = someNode(simulation)!;
+      const directory = node.config.logDirs.at(simulation.random.int(2) - 1)!;
+      node.storage.makeReadOnly(directory);
+      const hasReacted = (): boolean => {
+        const online = node.kafka?.broker?.logs.onlineDirectories();
+        return online === undefined || (online.length > 0 && !online.includes(directory));
+      };
+      await simulation.until('the node gives up its disk', hasReacted, 2 * RECOVERY_MS);
+      node.start();
+      await simulation.pass(between(simulation, 100, 4000));
+      node.kill();
+      node.storage.heal();
+      node.start();
+      await untilRecovered(simulation);
     }
   },
 };

@@ -7,7 +7,7 @@ import { churn, clientChurn } from './churn.ts';
 import { clientProducer } from './client.ts';
 import { clockJumps } from './clocks.ts';
 import { connectScenarios, connectSweeps } from './connect.ts';
-import { fullDisk, hangingDisk, logDirFailure, slowDisk } from './disks.ts';
+import { fullDisk, hangingDisk, logDirFailure, readOnlyDisk, slowDisk } from './disks.ts';
 import {
   allKilled,
   controllerKilled,
@@ -49,6 +49,7 @@ export const scenarios: readonly Scenario[] = [
   slowDisk,
   fullDisk,
   logDirFailure,
+  readOnlyDisk,
   hangingDisk,
   logCleanup,
   directoryMoves,
