@@ -12,10 +12,12 @@ import { DiskStorage, MemoryStorage } from '@skarab/storage';
 import { eventually } from '../../../../tests/harness/eventually.ts';
 import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
 import { type InMemoryNode, startInMemoryNode } from '../../../server/broker/test/in-memory-node.ts';
+import { doctorCommand } from '../src/commands/doctor-command.ts';
 import { repairCommand } from '../src/repair/repair-command.ts';
 import { skarab } from '../src/skarab.ts';
 
-const run = (...args: string[]) => runProgram(skarab([repairCommand], '1.2.3'), ['repair', ...args]);
+const program = skarab([repairCommand, doctorCommand], '1.2.3');
+const run = (...args: string[]) => runProgram(program, ['repair', ...args]);
 const FIRST_SEGMENT = `/data/orders-0/${'0'.repeat(20)}.log`;
 const SHARED = {
   'log.dirs': '/data',
@@ -54,6 +56,7 @@ async function startCluster(t: TestContext, minIsr: number) {
     start,
     produce,
     repair,
+    doctor: () => runProgram(program, ['doctor', bootstrapServers]),
     stop: (id: number) => nodes.get(id)!.stop(),
     untilListed: (pattern: RegExp) => eventually(async () => assert.match((await repair()).stdout, pattern)),
   };
@@ -93,12 +96,13 @@ test('accepts a loss only when told to, and elects the replica with the latest r
 });
 
 test('elects a named replica, and lists and deletes what the other one quarantines', async (t) => {
-  const { repair, untilListed, disks } = await startWithoutCompleteReplica(t);
+  const { repair, doctor, untilListed, disks } = await startWithoutCompleteReplica(t);
   const hasStray = (): boolean => disks[2].list('/data').some(({ name }) => name.endsWith('-stray'));
   assert.match((await repair('--accept-loss', '--all', '--leader', '3')).stdout, /elected broker 3/);
   await untilListed(/Quarantined on broker 2: \/data\/orders-0\..*\n.*because the log had lost segments/);
   await repair('--delete-quarantined', '--all', '--dry-run');
   assert.ok(hasStray());
+  assert.match((await doctor()).stdout, /has quarantined files\s+.*skarab repair/);
   assert.deepEqual([(await repair('--delete-quarantined', '--topic', 'orders')).code, hasStray()], [0, false]);
 });
 

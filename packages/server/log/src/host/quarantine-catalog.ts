@@ -65,8 +65,7 @@ export class QuarantineCatalog {
     }
 
     const count = this.#oldestFirst(logDir).length;
-    if (count > 0)
-      logger.warn({ logDir, count }, 'a log directory has quarantined records; inspect its *-stray directories');
+    if (count > 0) logger.warn({ logDir, count }, 'a log directory has quarantined records; skarab repair lists them');
   }
 
   /**
