@@ -76,7 +76,10 @@ async function startAll(simulation: Simulation): Promise<void> {
 export const removedFiles: Scenario = {
   name: 'removed-files',
   properties: SHORT_SEGMENTS,
-  draw: (random) => ({ voters: 1 + 2 * random.int(2), features: { 'eligible.leader.replicas.version': random.int(2) } }),
+  draw: (random) => ({
+    voters: 1 + 2 * random.int(2),
+    features: { 'eligible.leader.replicas.version': random.int(2) },
+  }),
   async disrupt({ simulation }) {
     for (let round = 0; round < 2; round++) {
       await simulation.pass(10 * CHECKPOINT_MS);

@@ -2,7 +2,8 @@
  * DescribeLogDirs (35), versions 1-5: returns the replicas in each log directory, with their size and lag (KIP-113).
  *
  * v2 flexible; v3 top-level error; v4 KIP-827 total and usable bytes; v5 KIP-1066 cordoned directories. A rebalancer
- * can also request the broker's load counters, and a repair its damaged replicas, in tagged fields that only Skarab knows.
+ * can also request the broker's load counters, and a repair its damaged replicas, in tagged fields that only Skarab
+ * knows.
  */
 import { getOrInsert } from '@skarab/base';
 import type { LogManager, PartitionLog } from '@skarab/log';

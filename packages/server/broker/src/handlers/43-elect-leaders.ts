@@ -1,8 +1,8 @@
 /**
  * ElectLeaders (43), versions 0-2: elects preferred leaders, or unclean ones. The controller handles it.
  *
- * v1 KIP-460 unclean elections; v2 flexible. A repair can name the leader, with an election type that only Skarab knows.
- * For that type, CLUSTER_ACTION is enough.
+ * v1 KIP-460 unclean elections; v2 flexible. A repair can name the leader, with an election type that only Skarab
+ * knows. For that type, CLUSTER_ACTION is enough.
  */
 import type { ControllerApi } from '@skarab/metadata';
 import { electLeadersApi, newElectLeadersResponse } from '@skarab/protocol';

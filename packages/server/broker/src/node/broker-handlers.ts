@@ -91,8 +91,8 @@ import { featureVersions } from '../metadata/feature-versions.ts';
 import type { StreamsTopicCreation } from '../metadata/streams-topic-creation.ts';
 import { loadCounters } from '../metrics/load-counters.ts';
 import type { ClientQuotas } from '../quota/client-quotas.ts';
-import { createReplicaSelector } from '../replica/replica-selector.ts';
 import { discardQuarantined, listQuarantined } from '../repair/quarantined-files.ts';
+import { createReplicaSelector } from '../replica/replica-selector.ts';
 import type { BrokerOptions, CoordinatorDependencies } from './broker-stages.ts';
 
 interface BrokerHandlerDependencies extends BrokerOptions, CoordinatorDependencies {

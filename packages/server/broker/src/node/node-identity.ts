@@ -36,7 +36,9 @@ export interface NodeIdentity {
   readonly directoryIds: ReadonlyMap<string, Uuid>;
   /** The log directories that cannot be read, by path. */
   readonly failedDirectories: ReadonlyMap<string, StorageError>;
-  /** True if the broker has every directory that it has had since it was formatted. No missing log can then reappear. */
+  /**
+   * True if the broker has every directory that it has had since it was formatted. No missing log can then reappear.
+   */
   readonly hasAllDisks: boolean;
 }
 

@@ -109,8 +109,8 @@ export async function openNodeMetadata(options: NodeMetadataOptions): Promise<Me
 }
 
 /**
- * Requests a new metadata log if `error` shows that this one is damaged, and other voters have a copy. Returns the error
- * with which the start ends.
+ * Requests a new metadata log if `error` shows that this one is damaged, and other voters have a copy. Returns the
+ * error with which the start ends.
  */
 export function replaceDamagedLog({ config, storage }: NodeEnvironment, error: unknown): unknown {
   const { metadataLogDir, processRoles, quorumVoters, quorumBootstrapServers } = config.current;

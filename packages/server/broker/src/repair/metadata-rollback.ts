@@ -34,8 +34,8 @@ export class MetadataRollback {
   #former: Former | undefined;
 
   /**
-   * Compares the log that was set aside, if there is one, with the current metadata. `former` is a configuration without
-   * dynamic values.
+   * Compares the log that was set aside, if there is one, with the current metadata. `former` is a configuration
+   * without dynamic values.
    *
    * @throws StorageError
    */

@@ -100,7 +100,9 @@ export class ReplicaRepair {
     return this.#damaged.delete(partitionKeyOf(replica));
   }
 
-  /** Call this after the first metadata. It has no deletions, although a replica may have been removed since loading. */
+  /**
+   * Call this after the first metadata. It has no deletions, although a replica may have been removed since loading.
+   */
   forgetRemoved(): void {
     for (const replica of this.#options.damaged)
       if (this.#damaged.get(partitionKeyOf(replica)) === replica) this.forget(replica);

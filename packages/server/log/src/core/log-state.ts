@@ -15,7 +15,6 @@ import { baseName, parentOf, type StorageFile } from '@skarab/storage';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import type { LogEnvironment } from './log-environment.ts';
 import type { LogSegment } from './log-segment.ts';
-import type { LogDamage } from './missing-records.ts';
 import type { ProducerSnapshots } from './producer-snapshots.ts';
 import type { ProducerState } from './producer-state.ts';
 import type { LogOffsetMetadata } from './results.ts';
@@ -53,6 +52,15 @@ export interface PreparedTruncation {
   readonly truncationCount: number;
   readonly quarantine: { take(segments: readonly LogSegment[]): void };
   isCopied: boolean;
+}
+
+/** The records that a log has lost. See missing-records.ts. */
+export interface LogDamage {
+  /** The missing offsets before the log end. In a compacted log, they include gaps that compaction has left. */
+  readonly gaps: readonly (readonly [from: number, to: number])[];
+  readonly hasLostEnd: boolean;
+  /** The records below this offset were committed and flushed, so a power loss does not explain their absence. */
+  readonly durableOffset: number;
 }
 
 /** What a log knows about its records in remote storage. */

@@ -23,7 +23,7 @@ import {
   SWAP_SUFFIX,
 } from './file-names.ts';
 import type { FoundFiles } from './found-files.ts';
-import type { LogState } from './log-state.ts';
+import type { LogDamage, LogState } from './log-state.ts';
 import { unlessCorrupt } from './unless-corrupt.ts';
 
 /** The content of the marker. */
@@ -32,14 +32,8 @@ interface ExpectedOffsets {
   readonly startOffset: number | null;
   /** The log has reached at least this offset. */
   readonly endOffset: number;
-  /** The records below this offset were committed and flushed, so a power loss does not explain their absence. */
+  /** See `LogDamage`. */
   readonly durableOffset: number;
-}
-
-export interface LogDamage extends Pick<ExpectedOffsets, 'durableOffset'> {
-  /** The missing offsets before the log end. In a compacted log, they include gaps that compaction has left. */
-  readonly gaps: readonly (readonly [from: number, to: number])[];
-  readonly hasLostEnd: boolean;
 }
 
 const NOTHING: ExpectedOffsets = { startOffset: null, endOffset: 0, durableOffset: 0 };
@@ -68,7 +62,8 @@ export function inspectFiles(state: LogState, found: FoundFiles): ExpectedOffset
   const [firstOffset = 0] = segments;
   const lastOffset = segments.at(-1) ?? -1;
 
-  // A crash can interrupt retention before the leader epochs are written, but the `.deleted` files are then still there.
+  // A crash can interrupt retention before the leader epochs are written, but the `.deleted` files are then still
+  // there.
   const hasLostStart =
     !state.config.isTiered &&
     !state.config.deletesRemote &&

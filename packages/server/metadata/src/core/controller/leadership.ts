@@ -69,7 +69,8 @@ export class Leadership {
 
   /**
    * Returns the record that elects one of the candidates on request, whatever it lacks, or null if none is available.
-   * A replica that its broker has reported as lost is the last resort. Its election tells the broker to accept the loss.
+   * A replica that its broker has reported as lost is the last resort. Its election tells the broker to accept the
+   * loss.
    */
   electUncleanly(topic: TopicImage, partitionId: number, candidates: readonly number[]): MetadataRecord | null {
     const partition = topic.partitions[partitionId]!;
