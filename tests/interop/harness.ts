@@ -87,6 +87,8 @@ export async function scratchDirectory(t: TestContext): Promise<string> {
 export interface ThirdPartySoftware {
   /** The class path of Kafka 3.9. */
   readonly kafka3: string;
+  /** What Kafka's MiniKdc needs on the class path besides Kafka. */
+  readonly miniKdc: string;
   readonly kcat: string;
   readonly python: string;
   readonly opa: string;
@@ -151,6 +153,7 @@ export async function requireThirdParty(t: SkippableTest, what: Software): Promi
   if (isInstalled) {
     return {
       kafka3: join(cache, 'kafka-3', '*'),
+      miniKdc: ['main', 'server'].map((part) => join(cache, 'minikdc', part, '*')).join(':'),
       kcat: 'kcat',
       python: join(cache, 'python', 'bin', 'python'),
       opa: join(cache, 'opa', 'bin', 'opa'),

@@ -18,6 +18,7 @@ export const SOFTWARE = [
   'kcat',
   'kerberos',
   'kubernetes',
+  'minikdc',
   'opa',
   'podman',
   'postgres-15',

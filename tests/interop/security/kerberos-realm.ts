@@ -26,8 +26,11 @@ export class KerberosRealm {
     this.#directory = directory;
   }
 
-  /** Starts a realm that ends with the test. Returns undefined if the test is skipped. */
-  static async start(t: TestContext): Promise<KerberosRealm | undefined> {
+  /**
+   * Starts a realm that ends with the test, and whose KDC permits the given encryption types. Returns undefined if the
+   * test is skipped.
+   */
+  static async start(t: TestContext, permittedTypes = 'DEFAULT'): Promise<KerberosRealm | undefined> {
     if ((await requireThirdParty(t, 'kerberos')) === undefined) return undefined;
     const realm = new KerberosRealm(await scratchDirectory(t));
     const port = await freePort();
@@ -37,9 +40,14 @@ export class KerberosRealm {
       // Both realms know the key that tickets of one for the other are encrypted with.
       await realm.#administer(name, `addprinc -pw trust krbtgt/${REALM}@${OTHER_REALM}`);
     }
-    for (const principal of ['kafka/localhost', 'alice', `bob@${OTHER_REALM}`]) await realm.#addPrincipal(principal);
+    for (const principal of ['kafka/localhost', 'alice', `bob@${OTHER_REALM}`]) await realm.addPrincipal(principal);
+    const profile = join(realm.#directory, 'running.conf');
+    await writeFile(
+      profile,
+      `include ${realm.#directory}/kdc.conf\n[libdefaults]\n permitted_enctypes = ${permittedTypes}\n`,
+    );
     const centre = spawn('/usr/sbin/krb5kdc', ['-n', '-r', REALM, '-r', OTHER_REALM], {
-      env: realm.environment,
+      env: { ...realm.environment, KRB5_KDC_PROFILE: profile },
       stdio: 'ignore',
     });
     t.after(() => centre.kill('SIGKILL'));
@@ -107,11 +115,15 @@ ${databases.join('\n')}
     );
   }
 
-  async #addPrincipal(name: string): Promise<void> {
+  /** Adds a principal with a key of each type, and its keytab. `attributes` are those of kadmin's `addprinc`. */
+  async addPrincipal(name: string, types = ['aes256-sha1', 'aes128-sha1'], attributes = ''): Promise<void> {
     const principal = qualified(name);
     const realm = principal.slice(principal.indexOf('@') + 1);
-    await this.#administer(realm, `addprinc -randkey ${principal}`);
-    await this.#administer(realm, `ktadd -k ${this.keytab(name)} ${principal}`);
+    await this.#administer(realm, `addprinc -randkey ${attributes} ${principal}`);
+    await this.#administer(
+      realm,
+      `ktadd -k ${this.keytab(name)} -e ${types.map((type) => `${type}:normal`).join()} ${principal}`,
+    );
   }
 
   async #administer(realm: string, query: string): Promise<void> {

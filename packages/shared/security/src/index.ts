@@ -46,7 +46,7 @@ export { scramClient } from './host/scram-client.ts';
 export { ANONYMOUS, formatPrincipal, isAnonymous, type Principal, parsePrincipal, USER_TYPE } from './principal.ts';
 export { decodePrincipal, encodePrincipal } from './principal-data.ts';
 export type { SaslClient, SaslClientExchange } from './sasl-client.ts';
-export type { SaslExchange, SaslMechanism } from './sasl-mechanism.ts';
+export type { SaslExchange, SaslMechanism, SaslResult } from './sasl-mechanism.ts';
 export { type CertificatePrincipal, certificatePrincipal } from './tls/client-principal.ts';
 export { certificatesIn } from './tls/pem.ts';
 export { type FileReader, loadKeyStore, loadTrustStore, type SslConfigs } from './tls/ssl-stores.ts';

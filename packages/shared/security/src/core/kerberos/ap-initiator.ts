@@ -99,16 +99,12 @@ function microsecondsOf(ms: number): number {
   return (ms % 1000) * 1000;
 }
 
-/** A client principal with its key. */
-export interface KeyCredential {
+/** A ticket with its session key, which only the client and the service know. */
+export interface ServiceTicket {
   /** The client principal without the realm, such as `kafka/host`. */
   readonly client: string;
   readonly realm: string;
   readonly key: KerberosKey;
-}
-
-/** A ticket with its session key, which only the client and the service know. */
-export interface ServiceTicket extends KeyCredential {
   /** The encoded ticket, which only the service can read. */
   readonly ticket: Uint8Array;
   readonly endMs: number;

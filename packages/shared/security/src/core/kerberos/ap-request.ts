@@ -40,6 +40,8 @@ export interface AcceptorOptions {
   readonly keytab: readonly KeytabEntry[];
   /** The service principal whose tickets are accepted, or undefined to accept all principals in the keytab. */
   readonly service: string | undefined;
+  /** `permitted_enctypes` of krb5.conf. */
+  readonly permittedTypes: readonly number[];
   readonly nowMs: number;
   /** 16 random bytes. */
   readonly confounder: Uint8Array;
@@ -69,13 +71,19 @@ export function acceptRequest(message: Uint8Array, options: AcceptorOptions): Ke
   checkTimes(ticketPart, authenticator, options.nowMs);
   const subkey = authenticator.get(6);
   const sequence = authenticator.get(7);
+  const key = subkey === undefined ? sessionKey : readKey(subkey);
+  for (const { type } of [readEncrypted(requiredField(ticket, 3)), sessionKey, key]) {
+    if (!options.permittedTypes.includes(type))
+      throw new CorruptDataError(`permitted_enctypes in krb5.conf does not include encryption type ${type}`);
+  }
+
   const isMutual = ((requiredField(request, 2).content[1] ?? 0) & MUTUAL_REQUIRED) !== 0;
   const firstSequence = sequence === undefined ? 0 : unsigned(readInteger(sequence));
 
   return {
     principal,
     authenticator: encrypted.bytes,
-    key: subkey === undefined ? sessionKey : readKey(subkey),
+    key,
     sequence: firstSequence,
     response: isMutual ? respond(sessionKey, authenticator, firstSequence, options.confounder) : undefined,
   };

@@ -61,6 +61,7 @@ class Server {
     return gssapiExchange({
       keytab: () => [{ principal: 'kafka/host@R', version: 1, key: serviceKey }],
       service: 'kafka/host@R',
+      permittedTypes: [18],
       userOf: (principal) => (principal === 'nobody@R' ? undefined : principal.replace('@R', '')),
       replays: this.#replays,
       newConfounder: () => random.bytes(16),

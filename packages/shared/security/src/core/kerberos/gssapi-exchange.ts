@@ -11,7 +11,7 @@ import type { SaslExchange, SaslResult } from '../../sasl-mechanism.ts';
 import { type AcceptorOptions, acceptRequest, type KerberosPeer, MAX_CLOCK_SKEW_MS } from './ap-request.ts';
 import { ContextToken, contextToken, readContextToken, unwrap, wrap } from './gss-token.ts';
 
-export interface GssapiOptions extends Pick<AcceptorOptions, 'service'> {
+export interface GssapiOptions extends Pick<AcceptorOptions, 'service' | 'permittedTypes'> {
   /** Returns the current keys. */
   readonly keytab: () => AcceptorOptions['keytab'];
   /** Returns the user name for `alice@REALM`; undefined if no rule applies. */
@@ -98,10 +98,10 @@ export function gssapiExchange(options: GssapiOptions): SaslExchange {
 }
 
 function accept(token: Uint8Array, options: GssapiOptions): KerberosPeer {
-  const { keytab, service, replays, newConfounder, nowMs } = options;
+  const { keytab, service, permittedTypes, replays, newConfounder, nowMs } = options;
   const now = nowMs();
   const request = readContextToken(ContextToken.REQUEST, token);
-  const acceptor = { keytab: keytab(), service, nowMs: now, confounder: newConfounder() };
+  const acceptor = { keytab: keytab(), service, permittedTypes, nowMs: now, confounder: newConfounder() };
   const peer = acceptRequest(request, acceptor);
   if (replays.has(peer.authenticator, now)) throw new CorruptDataError(`repeated request of ${peer.principal}`);
   return peer;

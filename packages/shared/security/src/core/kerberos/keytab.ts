@@ -6,7 +6,8 @@
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError, StateError } from '@skarab/base';
-import { ENCRYPTION_TYPES, type KerberosKey } from './encryption.ts';
+import type { KerberosKey } from './encryption.ts';
+import { formatEncryptionTypes } from './encryption-names.ts';
 
 export interface KeytabEntry {
   /** The principal, such as `kafka/host@REALM`. */
@@ -32,17 +33,23 @@ export function parseKeytab(bytes: Uint8Array): KeytabEntry[] {
 }
 
 /**
- * Returns a principal's key with the highest key version. If several keys have that version, it returns the strongest.
+ * Returns a principal's newest key of each of the given types, in their order. A type that only an older key version
+ * has comes last, because that key has probably been replaced.
  *
- * @throws StateError if the principal has no key.
+ * @throws StateError if the principal has no such key.
  */
-export function newestKey(entries: readonly KeytabEntry[], principal: string): KerberosKey {
-  const own = entries.filter((entry) => entry.principal === principal);
-  const newest = Math.max(...own.map(({ version }) => version));
-  const keys = own.filter(({ version }) => version === newest).map(({ key }) => key);
-  const key = ENCRYPTION_TYPES.flatMap((type) => keys.filter((one) => one.type === type))[0];
-  if (key === undefined) throw new StateError(`the keytab has no key of ${principal}`);
-  return key;
+export function newestKeys(
+  entries: readonly KeytabEntry[],
+  principal: string,
+  types: readonly number[],
+): KerberosKey[] {
+  const newestFirst = (a: KeytabEntry, b: KeytabEntry): number => b.version - a.version;
+  const own = entries.filter((entry) => entry.principal === principal).sort(newestFirst);
+  const newest = types.flatMap((type) => own.find(({ key }) => key.type === type) ?? []).sort(newestFirst);
+  if (newest.length > 0) return newest.map(({ key }) => key);
+  throw new StateError(
+    `the keytab has no key of ${principal} with an AES encryption type that krb5.conf allows (${formatEncryptionTypes(types)}); add such a key, or check default_tkt_enctypes and permitted_enctypes`,
+  );
 }
 
 function parseEntry(entry: Buffer): KeytabEntry {

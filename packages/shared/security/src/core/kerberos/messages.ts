@@ -33,6 +33,8 @@ export const KeyUsage = {
   AP_RESPONSE: 12,
 } as const;
 
+const NameType = { PRINCIPAL: 1, SERVICE_INSTANCE: 2, SERVICE_HOST: 3 } as const;
+
 export const PROTOCOL_VERSION = 5;
 
 interface EncryptedData {
@@ -70,7 +72,8 @@ export function readName(value: DerValue): string {
 /** Encodes a name such as `kafka/host` as a PrincipalName. */
 export function encodeName(name: string): Uint8Array {
   const components = name.split('/');
-  const type = components.length === 1 ? 1 : 3;
+  const serviceType = components[0] === 'krbtgt' ? NameType.SERVICE_INSTANCE : NameType.SERVICE_HOST;
+  const type = components.length === 1 ? NameType.PRINCIPAL : serviceType;
   return encodeFields({ 0: encodeInteger(type), 1: encodeDer(DerTag.SEQUENCE, ...components.map(encodeText)) });
 }
 

@@ -5,33 +5,37 @@
  * Tickets are reused until shortly before they expire. Source: com.sun.security.sasl.gsskerb.GssKrb5Client.
  */
 import { Buffer } from 'node:buffer';
-import { lookupService } from 'node:dns/promises';
-import { isIP } from 'node:net';
 import { type Clock, type Random, StateError } from '@skarab/base';
 import {
   type InitiatedContext,
-  type KeyCredential,
   readServiceResponse,
   type ServiceTicket,
   serviceRequest,
 } from '../../core/kerberos/ap-initiator.ts';
 import { ContextToken, contextToken, readContextToken, unwrap, wrap } from '../../core/kerberos/gss-token.ts';
-import { readTicketResponse, realmGrantedBy, ticketRequest } from '../../core/kerberos/ticket-request.ts';
+import {
+  choosePreAuthenticationKey,
+  type KeyCredential,
+  readTicketResponse,
+  realmGrantedBy,
+  type TicketRequestOptions,
+  ticketRequest,
+} from '../../core/kerberos/ticket-request.ts';
 import type { SaslClient, SaslClientExchange } from '../../sasl-client.ts';
 import { sendToKdc } from './kdc.ts';
 import type { Krb5Conf } from './krb5-conf.ts';
+import { resolveServiceHost } from './service-host.ts';
 
 export interface GssapiClientOptions {
   /**
-   * Returns the client's current key, or its ticket-granting ticket.
+   * Returns the client's current keys, or its ticket-granting ticket.
    *
    * @throws StateError if there is none.
    */
   readonly credential: () => KeyCredential | ServiceTicket;
   /** `sasl.kerberos.service.name`. */
   readonly serviceName: string;
-  /** What krb5.conf says about realms. */
-  readonly conf: Pick<Krb5Conf, 'realmOf' | 'kdcsOf'>;
+  readonly conf: Krb5Conf;
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -89,32 +93,44 @@ function newExchange(
  * until the service's realm is reached.
  */
 async function requestTicket(host: string, options: GssapiClientOptions): Promise<ServiceTicket> {
-  const { serviceName, conf, clock, random } = options;
-  let credential = options.credential();
-  let { realm } = credential;
-
-  // Service principals contain host names, so an IP address needs a reverse lookup.
-  const name = (isIP(host) === 0 ? host : (await lookupService(host, 0)).hostname).toLowerCase();
-  const target = conf.realmOf(name) ?? realm;
+  const { serviceName, conf } = options;
+  const own = options.credential();
+  const name = await resolveServiceHost(host, conf.expandsHostNames);
+  const target = conf.realmOf(name) ?? own.realm;
+  const encryptionTypes = conf.encryptionTypes('default_tgs_enctypes');
+  let credential = 'ticket' in own ? own : await requestGrantingTicket(own, options);
+  let { realm } = own;
 
   for (let i = 0; i < MAX_REALMS; i++) {
-    const request = {
-      credential,
-      realm,
-      // If the service is in another realm, a client that has only a key first requests a ticket-granting ticket for
-      // its own realm. This is needed because the KDC issues referrals to intermediate realms only for requests that
-      // carry such a ticket.
-      service: realm === target ? `${serviceName}/${name}` : `krbtgt/${'ticket' in credential ? target : realm}`,
-      nowMs: clock.nowMs(),
-      confounder: random.bytes(CONFOUNDER_BYTES),
-      nonce: random.int(2 ** 31),
-    };
-
-    const ticket = readTicketResponse(await sendToKdc(await conf.kdcsOf(realm), ticketRequest(request)), request);
+    const service = realm === target ? `${serviceName}/${name}` : `krbtgt/${target}`;
+    const ticket = readTicketResponse(...(await callKdc({ credential, realm, service, encryptionTypes }, options)));
     if (realm === target) return ticket;
     credential = ticket;
     realm = realmGrantedBy(ticket);
   }
 
-  throw new StateError(`Kerberos finds no way from the realm ${credential.realm} to ${target}`);
+  throw new StateError(`Kerberos finds no way from the realm ${own.realm} to ${target}`);
+}
+
+/** The first request has no pre-authentication, because only the KDC's response says which key to use for it. */
+async function requestGrantingTicket(credential: KeyCredential, options: GssapiClientOptions): Promise<ServiceTicket> {
+  const { realm, keys } = credential;
+  const wanted = { credential, realm, service: `krbtgt/${realm}`, encryptionTypes: keys.map(({ type }) => type) };
+  const [response, request] = await callKdc(wanted, options);
+  const preAuthenticationKey = choosePreAuthenticationKey(response, credential);
+  if (preAuthenticationKey === undefined) return readTicketResponse(response, request);
+  return readTicketResponse(...(await callKdc({ ...wanted, preAuthenticationKey }, options)));
+}
+
+async function callKdc(
+  wanted: Omit<TicketRequestOptions, 'nowMs' | 'confounder' | 'nonce'>,
+  { conf, clock, random }: GssapiClientOptions,
+): Promise<[response: Uint8Array, request: TicketRequestOptions]> {
+  const request = {
+    ...wanted,
+    nowMs: clock.nowMs(),
+    confounder: random.bytes(CONFOUNDER_BYTES),
+    nonce: random.int(2 ** 31),
+  };
+  return [await sendToKdc(await conf.kdcsOf(request.realm), ticketRequest(request)), request];
 }

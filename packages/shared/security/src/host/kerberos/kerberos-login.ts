@@ -10,7 +10,7 @@ import { type Clock, ConfigError, KafkaError, type Logger, type Random } from '@
 import { readNamedFile } from '@skarab/config';
 import type { LoginModule } from '../../core/jaas.ts';
 import { gssapiExchange, RequestReplays } from '../../core/kerberos/gssapi-exchange.ts';
-import { type KeytabEntry, newestKey, parseKeytab } from '../../core/kerberos/keytab.ts';
+import { type KeytabEntry, newestKeys, parseKeytab } from '../../core/kerberos/keytab.ts';
 import { principalRules } from '../../core/kerberos/principal-rules.ts';
 import type { SaslClient } from '../../sasl-client.ts';
 import type { SaslExchange } from '../../sasl-mechanism.ts';
@@ -68,10 +68,12 @@ export class KerberosLogin {
   exchanges(rules: readonly string[]): () => SaslExchange {
     const { clock, random, logger } = this.#options;
     const userOf = checked(() => principalRules(this.#conf.defaultRealm, rules));
+    const permittedTypes = this.#conf.encryptionTypes('permitted_enctypes');
     return () =>
       gssapiExchange({
         keytab: this.#keytab,
         service: this.#principal,
+        permittedTypes,
         userOf,
         replays,
         newConfounder: () => random.bytes(CONFOUNDER_BYTES),
@@ -87,8 +89,9 @@ export class KerberosLogin {
    */
   client(serviceName: string | null): SaslClient {
     const [client = '', realm = ''] = this.#principal.split('@');
+    const types = this.#conf.encryptionTypes('default_tkt_enctypes');
     return gssapiClient({
-      credential: () => ({ client, realm, key: newestKey(this.#keytab(), this.#principal) }),
+      credential: () => ({ client, realm, keys: newestKeys(this.#keytab(), this.#principal, types) }),
       serviceName: resolveServiceName(this.#module, serviceName),
       conf: this.#conf,
       ...this.#options,

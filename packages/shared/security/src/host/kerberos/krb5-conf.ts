@@ -6,6 +6,7 @@
 import { resolveSrv } from 'node:dns/promises';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseEncryptionTypes } from '../../core/kerberos/encryption-names.ts';
 import type { KdcAddress } from './kdc.ts';
 
 const DEFAULT_FILE = '/etc/krb5.conf';
@@ -26,6 +27,20 @@ export class Krb5Conf {
     this.defaultRealm = systemProperties.get('java.security.krb5.realm') ?? configured ?? '';
     const hosts = systemProperties.get('java.security.krb5.kdc')?.split(':') ?? [];
     this.#kdcs = hosts.map((host) => ({ host, port: KERBEROS_PORT }));
+  }
+
+  /** Whether the domain is added to the short host name of a service. */
+  get expandsHostNames(): boolean {
+    return !/^(false|no)\b/i.test(this.#setting('dns_canonicalize_hostname') ?? '');
+  }
+
+  /** Returns the supported types in one of the lists, the preferred one first. */
+  encryptionTypes(list: 'default_tkt_enctypes' | 'default_tgs_enctypes' | 'permitted_enctypes'): number[] {
+    return parseEncryptionTypes(this.#setting(list) ?? this.#setting('permitted_enctypes') ?? 'DEFAULT');
+  }
+
+  #setting(name: string): string | undefined {
+    return new RegExp(`^\\s*${name}[ \\t]*=[ \\t]*([^\\s#][^\\n#]*)`, 'm').exec(this.#text)?.[1];
   }
 
   /** Looks up a host's realm in the `[domain_realm]` section. Returns undefined if the host is not listed. */
