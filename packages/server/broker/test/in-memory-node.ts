@@ -26,12 +26,7 @@ export interface InMemoryNode extends Target {
 export async function startInMemoryNode(
   dataDir: string,
   properties: Readonly<Record<string, string>>,
-  {
-    storage = new MemoryStorage(),
-    listen,
-    configProviders,
-    cores = 1,
-  }: Pick<KafkaNodeOptions, 'cores' | 'storage' | 'listen' | 'configProviders'> = {},
+  { storage = new MemoryStorage(), ...options }: Partial<Omit<KafkaNodeOptions, 'config'>> = {},
 ): Promise<InMemoryNode> {
   const [port, controllerPort] = [await freePort(), await freePort()];
   const listeners = `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`;
@@ -63,7 +58,7 @@ export async function startInMemoryNode(
     id: NODE_ID,
     directoryId: randomUuid(systemRandom.bytes),
     host: '127.0.0.1',
-    port: controllerPort,
+    port: config.listeners.advertisedController[0]?.port ?? controllerPort,
   };
   const request = {
     directories: config.logDirs,
@@ -72,20 +67,13 @@ export async function startInMemoryNode(
     clusterId: CLUSTER_ID,
     controllerListenerName: 'CONTROLLER',
     hasDynamicQuorum: true,
-    ...(config.nodeId === NODE_ID && { initialControllers: [controller] }),
+    ...(config.nodeId === NODE_ID && config.processRoles.has('controller') && { initialControllers: [controller] }),
     ignoreFormatted: true,
     featureLevels: new Map<string, number>(),
     unstableFeatureVersionsEnabled: false,
   };
   await formatDirectories(environment, request, () => {});
 
-  const node = await KafkaNode.start({
-    config,
-    storage,
-    cores,
-    logger: silentLogger,
-    ...(listen !== undefined && { listen }),
-    ...(configProviders !== undefined && { configProviders }),
-  });
+  const node = await KafkaNode.start({ config, storage, logger: silentLogger, ...options });
   return { port, controllerPort, dataDir, metrics: node.metrics, stop: () => node.stop() };
 }

@@ -6,7 +6,7 @@ import { startInMemoryNode } from './in-memory-node.ts';
 test('fails to start after server.max.startup.time.ms', async () => {
   await assert.rejects(startInMemoryNode('/memory', { 'log.dirs': '/memory', 'server.max.startup.time.ms': '0' }), {
     code: 'STATE',
-    message: 'the node has not started within 0 ms',
+    message: /^the node has not started within 0 ms/,
   });
 });
 

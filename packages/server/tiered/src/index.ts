@@ -15,5 +15,6 @@ export { RemoteLogManager } from './host/remote-log-manager.ts';
 export { auditStore, OBJECTS_PER_SEGMENT, type StoreAudit } from './host/store-audit.ts';
 export { openSegmentStore, parseStoreSettings, type StoreSettings } from './objects/open-segment-store.ts';
 export type { SegmentStore } from './objects/segment-store.ts';
+export { locationOf } from './objects/settings/store-location.ts';
 export { openThreadedStore } from './objects/threads/threaded-store.ts';
 export type { TieredReplica, TieringCluster } from './ports.ts';

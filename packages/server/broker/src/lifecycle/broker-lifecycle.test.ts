@@ -23,6 +23,7 @@ function lifecycle(
     },
     isQuorumPossible: async () => true,
     metadataOffset: () => 1,
+    registeredAddresses: () => ['a:9092'],
     offlineDirectories: () => [],
     cordonedDirectories: () => null,
     heartbeatIntervalMs: 20,
@@ -202,8 +203,7 @@ test('reports a node ID in use when the registration times out', async () => {
   await assert.rejects(
     lifecycle({ registerBroker: async () => response }, { registrationTimeoutMs: 60 }).register(registration),
     {
-      message:
-        'unable to register with the controller quorum within 60 ms: another broker with this node ID is running',
+      message: /within 60 ms: duplicate node.id \d+: another broker with this node ID is running at a:9092/,
     },
   );
   clearInterval(keepAlive);

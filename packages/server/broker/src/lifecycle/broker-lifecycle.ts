@@ -26,6 +26,8 @@ export interface BrokerLifecycleOptions {
   readonly metadataOffset: () => number;
   /** Resolves with false if so few voters are running that no controller can be active; see `QuorumProbe`. */
   readonly isQuorumPossible: () => Promise<boolean>;
+  /** Returns the addresses with which this node ID is registered in the metadata. */
+  readonly registeredAddresses: () => string[];
   /** Returns the IDs of failed log directories. */
   readonly offlineDirectories: () => Uuid[];
   /**
@@ -42,11 +44,6 @@ export interface BrokerLifecycleOptions {
 }
 
 export type LifecycleState = 'starting' | 'registered' | 'running' | 'shuttingDown' | 'stopped';
-
-/** Maps a registration error code to an explanation of its usual cause. */
-const EXPLANATIONS = new Map<number, string>([
-  [ErrorCode.DUPLICATE_BROKER_REGISTRATION, 'another broker with this node ID is running'],
-]);
 
 const RETRY_MS = 50;
 /** Heartbeat interval while the broker waits to be unfenced or to shut down. */
@@ -73,6 +70,7 @@ export class BrokerLifecycle {
   #mustSendAgain = false;
   /** Whether the last heartbeat failed. */
   #hasFailed = false;
+  #lastError: string | undefined = 'no response yet';
   /** The failed log directories whose failure the controller has acknowledged. */
   readonly #reported = new Set<Uuid>();
   #lastResponseMs = 0;
@@ -91,6 +89,11 @@ export class BrokerLifecycle {
     return this.#brokerEpoch;
   }
 
+  /** Why the latest registration or heartbeat has not succeeded; undefined if it has. */
+  get lastError(): string | undefined {
+    return this.#lastError;
+  }
+
   /**
    * Registers the broker; retries while no controller is available.
    *
@@ -99,18 +102,17 @@ export class BrokerLifecycle {
   async register(registration: BrokerRegistrationRequest): Promise<void> {
     const { controller, registrationTimeoutMs, clock, logger } = this.#options;
     const deadlineMs = clock.monotonicMs() + registrationTimeoutMs;
-    let reason = '';
 
     for (;;) {
       const errorCode = await controller.registerBroker(registration).then(
         (response) => {
           if (response.errorCode === ErrorCode.NONE) this.#brokerEpoch = Number(response.brokerEpoch);
-          reason = EXPLANATIONS.get(response.errorCode) ?? errorName(response.errorCode);
+          this.#lastError = this.#explain(response.errorCode);
           return response.errorCode;
         },
         (error: unknown) => {
           logger.debug({ error: String(error) }, 'registration failed');
-          reason = messageOf(error);
+          this.#lastError = messageOf(error);
           return ErrorCode.NOT_CONTROLLER;
         },
       );
@@ -122,7 +124,7 @@ export class BrokerLifecycle {
       if (this.#state === 'stopped') throw new StateError('stopped while registering');
       if (clock.monotonicMs() >= deadlineMs)
         throw new StateError(
-          `unable to register with the controller quorum within ${registrationTimeoutMs} ms: ${reason}`,
+          `unable to register with the controller quorum within ${registrationTimeoutMs} ms: ${this.#lastError}`,
         );
 
       await sleep(clock, RETRY_MS);
@@ -197,6 +199,13 @@ export class BrokerLifecycle {
     }
   }
 
+  #explain(errorCode: ErrorCode): string | undefined {
+    if (errorCode === ErrorCode.NONE) return undefined;
+    if (errorCode !== ErrorCode.DUPLICATE_BROKER_REGISTRATION) return errorName(errorCode);
+    const { nodeId, registeredAddresses } = this.#options;
+    return `duplicate node.id ${nodeId}: another broker with this node ID is running at ${registeredAddresses().join(', ') || 'an unknown address'}, or its session has not expired yet`;
+  }
+
   #when(state: LifecycleState): Promise<void> {
     if (this.#state === state) return Promise.resolve();
     return new Promise((resolve) => this.#waiters.push({ state, resolve }));
@@ -246,6 +255,7 @@ export class BrokerLifecycle {
       // Log only the first of several consecutive failures as a warning.
       logger[this.#hasFailed ? 'debug' : 'warn']({ error: String(error) }, 'heartbeat failed');
       this.#hasFailed = true;
+      this.#lastError = String(error);
     }
 
     this.#isSending = false;
@@ -253,8 +263,12 @@ export class BrokerLifecycle {
   }
 
   #onResponse(response: BrokerHeartbeatResponse): void {
-    if (response.errorCode !== ErrorCode.NONE) {
-      this.#options.logger.warn({ error: errorName(response.errorCode) }, 'controller rejected heartbeat');
+    const error = this.#explain(response.errorCode);
+    // A broker that is starting or stopping sends a hundred heartbeats per second.
+    const level = this.#state !== 'running' && error === this.#lastError ? 'debug' : 'warn';
+    this.#lastError = error;
+    if (error !== undefined) {
+      this.#options.logger[level]({ error }, 'controller rejected heartbeat');
     } else if (this.#state === 'registered') {
       if (!response.isFenced) this.#enter('running');
       else if (response.isCaughtUp) this.#mustSendAgain = true;

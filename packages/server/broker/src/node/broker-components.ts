@@ -200,6 +200,10 @@ function newLifecycle(
     controller,
     isQuorumPossible,
     metadataOffset: () => metadata.image.provenance.lastContainedOffset,
+    registeredAddresses: () => {
+      const listeners = metadata.newestImage.cluster.brokers.get(config.current.nodeId)?.listeners ?? [];
+      return [...listeners.values()].map(({ host, port }) => `${host}:${port}`);
+    },
     offlineDirectories: () => logs.directories.ids('offline'),
     cordonedDirectories,
     heartbeatIntervalMs: config.current.get('broker.heartbeat.interval.ms'),

@@ -122,7 +122,8 @@ export class BrokerServer {
    * @throws StateError if the controller rejects this broker.
    */
   async start(): Promise<void> {
-    const { config, clusterId, subscribe, random } = this.#options;
+    const { config, clusterId, subscribe, waitForController, random } = this.#options;
+    const { lifecycle } = this.#components;
     const registration = brokerRegistration({
       config: config.current,
       clusterId,
@@ -133,10 +134,9 @@ export class BrokerServer {
     });
 
     // Register before subscribing to the metadata, because the replicas need the new broker epoch.
-    await this.#components.lifecycle.register(registration);
+    await waitForController('register this broker', lifecycle.register(registration), () => lifecycle.lastError);
     subscribe(this.#components.publisher);
-    await this.#components.lifecycle.whenRunning();
-    await this.#whenUnfenced();
+    await waitForController('unfence this broker', this.#whenUnfenced(), () => lifecycle.lastError);
     this.#components.replication.start();
     this.listeners.open();
     this.#components.tiering?.start({
@@ -227,6 +227,7 @@ export class BrokerServer {
    */
   async #whenUnfenced(): Promise<void> {
     const { nodeId } = this.#options.config.current;
+    await this.#components.lifecycle.whenRunning();
     while (this.#components.metadata.image.cluster.brokers.get(nodeId)?.fenced !== false) {
       await sleep(this.#options.clock, 1);
     }

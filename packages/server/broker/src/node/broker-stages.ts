@@ -18,11 +18,13 @@ import type { BrokerTiering } from '../tiering/broker-tiering.ts';
 import type { BrokerCoordinators } from './broker-coordinators.ts';
 import type { BrokerLogs } from './broker-logs.ts';
 import type { BrokerReplication } from './broker-replication.ts';
+import type { ControllerWait } from './current-metadata.ts';
 import type { InterNodeChannels } from './inter-node-channels.ts';
 import type { NodeEnvironment } from './node-environment.ts';
 
 export interface BrokerOptions extends Omit<NodeEnvironment, 'directoryIds' | 'dialer' | 'logins'> {
   readonly controller: ControllerApi;
+  readonly waitForController: ControllerWait;
   /** Resolves with the high watermark of the metadata log, according to the active controller. */
   readonly committedOffset: () => Promise<number>;
   /** Resolves with an image that contains all records below an offset. */

@@ -11,7 +11,15 @@ import type { DynamicBrokerConfig } from '@skarab/config';
 import type { MetadataImage } from '@skarab/metadata';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 
+/** Reports that the start waits for the active controller to do `action`, and returns the result of `work`. */
+export type ControllerWait = <Result>(
+  action: string,
+  work: Promise<Result>,
+  lastError: () => string | undefined,
+) => Promise<Result>;
+
 export interface CurrentMetadataOptions {
+  readonly waitForController: ControllerWait;
   readonly config: DynamicBrokerConfig;
   readonly committedOffset: () => Promise<number>;
   readonly committedImage: (offset: number) => Promise<MetadataImage>;
@@ -19,21 +27,33 @@ export interface CurrentMetadataOptions {
   readonly logger: Logger;
 }
 
+interface Status {
+  error: string | undefined;
+}
+
 const RETRY_MS = 50;
 
 /** @throws StateError if no controller reports that offset within `initial.broker.registration.timeout.ms`. */
-export async function currentMetadata(options: CurrentMetadataOptions): Promise<MetadataImage> {
+export function currentMetadata(options: CurrentMetadataOptions): Promise<MetadataImage> {
+  const status: Status = { error: 'no response yet' };
+  return options.waitForController('send the committed metadata', fetchImage(options, status), () => status.error);
+}
+
+async function fetchImage(options: CurrentMetadataOptions, status: Status): Promise<MetadataImage> {
   const { config, committedOffset, committedImage, clock, logger } = options;
   const timeoutMs = config.current.get('initial.broker.registration.timeout.ms');
   const deadlineMs = clock.monotonicMs() + timeoutMs;
   for (;;) {
     try {
-      return await committedImage(await committedOffset());
+      const offset = await committedOffset();
+      status.error = undefined;
+      return await committedImage(offset);
     } catch (error) {
+      status.error = reasonOf(error);
       logger.debug({ error: String(error) }, 'cannot determine the committed metadata offset');
       if (clock.monotonicMs() >= deadlineMs)
         throw new StateError(
-          `unable to determine the committed metadata offset within ${timeoutMs} ms: ${reasonOf(error)}`,
+          `unable to determine the committed metadata offset within ${timeoutMs} ms: ${status.error}`,
         );
     }
     await sleep(clock, RETRY_MS);

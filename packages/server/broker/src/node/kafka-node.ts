@@ -313,7 +313,7 @@ function lockMetadata({ storage, config }: NodeEnvironment, lifecycle: NodeLifec
 
 async function startBroker(
   environment: NodeEnvironment & Pick<BrokerOptions, 'rollback'>,
-  { metadata, controller, isQuorumPossible }: NodeQuorum,
+  { metadata, controller, isQuorumPossible, waitForController }: NodeQuorum,
   lifecycle: NodeLifecycle,
   { intercept, dataClock, clientMetricsUrl, traces, topicsOnDemand = false }: KafkaNodeOptions,
 ): Promise<BrokerServer> {
@@ -326,6 +326,7 @@ async function startBroker(
     unsubscribe: (publisher) => metadata.remove(publisher),
     kraftVersion: () => metadata.kraftVersion,
     isQuorumPossible,
+    waitForController,
     onFatal: (error) => lifecycle.fail(error),
     topicsOnDemand,
     traces,

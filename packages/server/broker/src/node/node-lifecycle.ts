@@ -3,6 +3,7 @@
  * order.
  */
 import { type Clock, keepingAlive, type Logger, StateError, systemClock } from '@skarab/base';
+import { describeWait, reportWait, type StartupWait } from '../lifecycle/startup-wait.ts';
 
 export interface StartLimits {
   /** `server.max.startup.time.ms`. */
@@ -18,14 +19,13 @@ export class NodeLifecycle {
    * Returns why the node is not ready, or undefined if it is ready. This function is replaced once the node has
    * started, and again when the node stops.
    */
-  reasonNotReady: () => string | undefined = () =>
-    `the node is starting${this.lastStartError === undefined ? '' : `; last error: ${this.lastStartError}`}`;
-  /** The latest error that the start keeps retrying, if only an operator can fix it. */
-  lastStartError: string | undefined;
+  reasonNotReady: () => string | undefined = () => this.#withWait('the node is starting');
   readonly #end = Promise.withResolvers<void>();
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #stopSteps: (() => Promise<void> | void)[] = [];
+  readonly #unwinding = new AbortController();
+  #wait: StartupWait | undefined;
   #stopping: Promise<void> | undefined;
 
   constructor(clock: Clock, logger: Logger) {
@@ -56,6 +56,16 @@ export class NodeLifecycle {
     });
   }
 
+  /** Waits for a step of the start that depends on another process. The log and `reasonNotReady` report the wait. */
+  async waitFor<Result>(wait: StartupWait, work: Promise<Result>): Promise<Result> {
+    this.#wait = wait;
+    try {
+      return await reportWait(wait, work, { clock: this.#clock, logger: this.#logger, signal: this.#unwinding.signal });
+    } finally {
+      this.#wait = undefined;
+    }
+  }
+
   /**
    * Adds a shutdown step. `stop` runs the steps in reverse order, so this step runs before all steps that were added
    * earlier.
@@ -76,8 +86,13 @@ export class NodeLifecycle {
     return this.#stopping;
   }
 
+  #withWait(text: string): string {
+    return this.#wait === undefined ? text : `${text}; it is ${describeWait(this.#wait)}`;
+  }
+
   /** Runs all shutdown steps in reverse order, even if some of them fail. */
   async #unwind(): Promise<void> {
+    this.#unwinding.abort();
     for (let step = this.#stopSteps.pop(); step !== undefined; step = this.#stopSteps.pop()) {
       try {
         await step();
@@ -90,7 +105,7 @@ export class NodeLifecycle {
   /** Waits for `start`. Rejects with `StateError` if it takes longer than `maxMs`, or if `signal` is aborted. */
   async #within({ maxMs, signal }: StartLimits, start: Promise<unknown>): Promise<void> {
     const { promise: exceeded, reject } = Promise.withResolvers<never>();
-    const onTooLate = (): void => reject(new StateError(`the node has not started within ${maxMs} ms`));
+    const onTooLate = (): void => reject(new StateError(this.#withWait(`the node has not started within ${maxMs} ms`)));
     const onAbort = (): void => reject(new StateError('the node was stopped during its start'));
     const deadline = maxMs >= Number.MAX_SAFE_INTEGER ? undefined : this.#clock.after(maxMs, onTooLate);
     signal?.addEventListener('abort', onAbort);

@@ -16,10 +16,12 @@ import { ControllerMetrics } from '../metrics/controller-metrics.ts';
 import { addQuorumMetrics } from '../metrics/quorum-metrics.ts';
 import { addMutationMetrics } from '../metrics/quota-metrics.ts';
 import { ChannelTraffic } from '../quorum/channel-traffic.ts';
+import { findQuorumObstacle } from '../quorum/quorum-obstacle.ts';
 import { QuorumProbe } from '../quorum/quorum-probe.ts';
 import { RaftChannels } from '../quorum/raft-channels.ts';
 import { createRejectionLog } from '../quorum/rejection-log.ts';
 import { ControllerServer } from './controller-server.ts';
+import type { ControllerWait } from './current-metadata.ts';
 import { InterNodeChannels } from './inter-node-channels.ts';
 import { NodeController } from './node-controller.ts';
 import type { NodeEnvironment } from './node-environment.ts';
@@ -31,6 +33,7 @@ export interface NodeQuorum {
   readonly controller: NodeController;
   /** Resolves with false if so few voters accept connections that no controller can be active. */
   readonly isQuorumPossible: () => Promise<boolean>;
+  readonly waitForController: ControllerWait;
 }
 
 /** Raft may send other requests to a node while a fetch is in flight. */
@@ -41,7 +44,7 @@ const RAFT_RECONNECT = { initialMs: 20, maxMs: 500 };
  * Resolves once the committed metadata is loaded and the quorum has a leader.
  *
  * @throws CorruptDataError if stored metadata is damaged.
- * @throws StateError if the node cannot join the quorum in its current state.
+ * @throws StateError if the node cannot join the quorum in its current state, or if a broker finds no leader in time.
  * @throws StorageError if a disk operation fails.
  * @throws TransportError if a controller port cannot be bound.
  */
@@ -84,9 +87,7 @@ export async function joinQuorum(environment: NodeEnvironment, lifecycle: NodeLi
   lifecycle.onStop(() => controller.close());
 
   const failureDetector = new BrokerFailureDetector(metadata, dialer, clock);
-  transport.onErrorCode = createRejectionLog(clock, environment.logger.child({ component: 'raft' }), (line) => {
-    lifecycle.lastStartError = line;
-  });
+  transport.onErrorCode = createRejectionLog(clock, environment.logger.child({ component: 'raft' }));
   transport.onRefused = (peerId) => failureDetector.suspectRegistered(peerId);
   metadata.install(controller);
   if (!config.current.processRoles.has('broker'))
@@ -101,9 +102,35 @@ export async function joinQuorum(environment: NodeEnvironment, lifecycle: NodeLi
     controllerServer.open(metadata, own, onSuspected);
   }
 
-  await metadata.start(controller.api);
-  lifecycle.lastStartError = undefined;
-  return { metadata, controller, isQuorumPossible };
+  const obstacle = (): string | undefined =>
+    metadata.quorum.state === 'leader'
+      ? undefined
+      : findQuorumObstacle(nodeId, metadata.leader.leaderId, transport.peers);
+  // As in Kafka, a node without the broker role waits for the other voters without a limit.
+  const setting = 'initial.broker.registration.timeout.ms';
+  const timeout = config.current.processRoles.has('broker') ? { setting, ms: config.current.get(setting) } : undefined;
+  await lifecycle.waitFor({ what: 'the metadata quorum', obstacle, timeout }, metadata.start(controller.api));
+  return {
+    metadata,
+    controller,
+    isQuorumPossible,
+    waitForController: newControllerWait(metadata, lifecycle, obstacle),
+  };
+}
+
+function newControllerWait(
+  metadata: MetadataNode,
+  lifecycle: NodeLifecycle,
+  quorumObstacle: () => string | undefined,
+): ControllerWait {
+  return (action, work, lastError) => {
+    const obstacle = (): string | undefined => {
+      const active = metadata.activeController;
+      const error = lastError();
+      return quorumObstacle() ?? (error && active ? `${error} (controller ${active.host}:${active.port})` : error);
+    };
+    return lifecycle.waitFor({ what: `the controller to ${action}`, obstacle }, work);
+  };
 }
 
 /** Returns undefined for a node without the controller role. */

@@ -6,16 +6,23 @@
  */
 import { KafkaError } from '@skarab/base';
 import type { Address, NodeChannel } from '@skarab/connections';
-import { type AnyApi, ApiError, ErrorCode } from '@skarab/protocol';
+import { type AnyApi, ApiError, ErrorCode, type FetchResponse } from '@skarab/protocol';
 import { type NodeAddress, type RaftRequest, type RaftResponse, type RaftTransport, raftApis } from '@skarab/raft';
 import type { ChannelTraffic } from './channel-traffic.ts';
 
 type Channel = Pick<NodeChannel, 'send' | 'close'>;
 
-interface Peer {
-  readonly channel: Channel;
+export interface PeerStatus {
   /** The address to which the latest request was sent. New connections use this address. */
   address: Address;
+  /** The top-level error code of the latest response, or why the latest request failed. Undefined before either. */
+  outcome: ErrorCode | Error | undefined;
+  /** The leader according to the latest response, if that was a Fetch response. */
+  namedLeaderId?: number | undefined;
+}
+
+interface Peer extends PeerStatus {
+  readonly channel: Channel;
 }
 
 export class RaftChannels implements RaftTransport {
@@ -36,16 +43,25 @@ export class RaftChannels implements RaftTransport {
     this.#traffic = traffic;
   }
 
+  /** The nodes to which requests have been sent. */
+  get peers(): ReadonlyMap<number, Readonly<PeerStatus>> {
+    return this.#peers;
+  }
+
   async send(destination: NodeAddress, { apiKey, message }: RaftRequest, timeoutMs: number): Promise<RaftResponse> {
     const api: AnyApi = raftApis[apiKey];
     this.#traffic.requests++;
+    const peer = this.#peer(destination);
     try {
-      const response = await this.#peer(destination).channel.send(api, message, timeoutMs);
+      const response = await peer.channel.send(api, message, timeoutMs);
       this.#traffic.responses++;
-      const { errorCode } = response as { readonly errorCode?: ErrorCode };
+      const { errorCode, responses } = response as Partial<FetchResponse>;
+      peer.namedLeaderId = responses?.[0]?.partitions[0]?.currentLeader.leaderId;
+      peer.outcome = errorCode ?? ErrorCode.NONE;
       if (errorCode) this.onErrorCode(destination, errorCode);
       return { apiKey, message: response } as RaftResponse;
     } catch (error) {
+      peer.outcome = error as Error;
       if (error instanceof KafkaError && error.code === 'REFUSED') this.onRefused(destination.nodeId);
       throw errorFor(error);
     }
@@ -65,6 +81,7 @@ export class RaftChannels implements RaftTransport {
     const peer: Peer = {
       channel: this.#channelTo(nodeId, () => peer.address),
       address: { host, port },
+      outcome: undefined,
     };
     this.#peers.set(nodeId, peer);
     return peer;

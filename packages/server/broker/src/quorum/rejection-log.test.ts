@@ -7,7 +7,7 @@ import { createRejectionLog } from './rejection-log.ts';
 
 test('logs a wrong cluster ID and a missing ACL, but not on every retry', () => {
   const [clock, lines] = [new ManualClock(0), [] as string[]];
-  const log = createRejectionLog(clock, { ...silentLogger, error: (_fields, line) => lines.push(line) }, () => {});
+  const log = createRejectionLog(clock, { ...silentLogger, error: (_fields, line) => lines.push(line) });
   for (const errorCode of [
     ErrorCode.NOT_LEADER_OR_FOLLOWER,
     ErrorCode.INCONSISTENT_CLUSTER_ID,

@@ -9,7 +9,7 @@ import type { NodeAddress } from '@skarab/raft';
 const LOG_INTERVAL_MS = 10_000;
 
 /** Maps each error that only an operator can fix to advice for the operator. */
-const ADVICE: ReadonlyMap<ErrorCode, string> = new Map([
+export const REJECTION_ADVICE: ReadonlyMap<ErrorCode, string> = new Map([
   [
     ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
     'its principal needs CLUSTER_ACTION on the cluster, for example as one of super.users',
@@ -21,22 +21,16 @@ const ADVICE: ReadonlyMap<ErrorCode, string> = new Map([
 ]);
 
 /**
- * Returns a function to call with the error code of each response. The function logs rejections at a limited rate, and
- * passes each logged line to `onLogged`.
+ * Returns a function to call with the error code of each response. The function logs rejections at a limited rate.
  */
-export function createRejectionLog(
-  clock: Clock,
-  logger: Logger,
-  onLogged: (line: string) => void,
-): (peer: NodeAddress, errorCode: ErrorCode) => void {
+export function createRejectionLog(clock: Clock, logger: Logger): (peer: NodeAddress, errorCode: ErrorCode) => void {
   let nextMs = Number.NEGATIVE_INFINITY;
   return ({ nodeId, host, port }, errorCode) => {
-    const advice = ADVICE.get(errorCode);
+    const advice = REJECTION_ADVICE.get(errorCode);
     if (advice === undefined || clock.monotonicMs() < nextMs) return;
     nextMs = clock.monotonicMs() + LOG_INTERVAL_MS;
     // A bootstrap server has a negative placeholder for its ID.
     const line = `${nodeId < 0 ? 'the controller' : `node ${nodeId}`} at ${host}:${port} denies the requests of this node: ${advice}`;
     logger.error({}, line);
-    onLogged(line);
   };
 }

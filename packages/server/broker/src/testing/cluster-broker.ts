@@ -116,6 +116,7 @@ export class ClusterBroker {
       unsubscribe: (publisher) => link.unsubscribe(publisher),
       tls: new NodeTls({ config, dialer, clock, logger: levelledLogger }),
       kraftVersion,
+      waitForController: (_action, work) => work,
       isQuorumPossible: async () => true,
       metrics: this.metrics,
       clock,

@@ -10,6 +10,7 @@ import type { NodeChannels } from '@skarab/connections';
 import { ApiError, ErrorCode, newCreateTopicsRequest } from '@skarab/protocol';
 import { DiskStorage } from '@skarab/storage';
 import {
+  locationOf,
   openSegmentStore,
   openThreadedStore,
   parseStoreSettings,
@@ -21,6 +22,7 @@ import {
   TieringCounts,
 } from '@skarab/tiered';
 import type { BrokerRequests } from '../controller/broker-requests.ts';
+import { reportWait } from '../lifecycle/startup-wait.ts';
 import type { BrokerLogs } from '../node/broker-logs.ts';
 import type { InterNodeChannels } from '../node/inter-node-channels.ts';
 import type { NodeEnvironment } from '../node/node-environment.ts';
@@ -64,6 +66,9 @@ export class BrokerTiering {
   readonly #quotas: ReturnType<typeof newQuotas>;
   readonly #channels: Readonly<Record<'readers' | 'writers', NodeChannels>>;
   readonly #stopping = new AbortController();
+  readonly #location: string;
+  /** Why the check of the store has not succeeded yet. */
+  #storeError = 'no response yet';
   #broker: RunningBroker | undefined;
   /** The partition count of the metadata topic at the last check; 0 if the topic was missing. */
   #partitionCount: number | undefined;
@@ -88,14 +93,20 @@ export class BrokerTiering {
     const storage = options.storage.isOnDisk === true ? new DiskStorage() : options.storage;
     const open = options.tiersInThreads === true ? openThreadedStore : openSegmentStore;
     const store = await open(withIndexRetention(ofStore, current), { ...options, storage, logger });
-    return new BrokerTiering({ ...options, logger }, settings, store);
+    return new BrokerTiering({ ...options, logger }, settings, store, locationOf(ofStore.provider));
   }
 
-  private constructor(options: BrokerTieringOptions, settings: MetadataTopicSettings, store: SegmentStore) {
+  private constructor(
+    options: BrokerTieringOptions,
+    settings: MetadataTopicSettings,
+    store: SegmentStore,
+    location: string,
+  ) {
     const { config, logs, storage, clock, random, logger } = options;
     this.#options = options;
     this.#settings = settings;
     this.store = store;
+    this.#location = location;
     this.#quotas = newQuotas(config.current);
     this.#channels = { readers: this.#newChannels('consumer'), writers: this.#newChannels('producer') };
 
@@ -131,7 +142,8 @@ export class BrokerTiering {
     this.#broker = broker;
     this.onMetadataChanged();
     this.manager.start();
-    void this.#checkStore();
+    const wait = { what: `the object store at ${this.#location}`, obstacle: () => this.#storeError };
+    void reportWait(wait, this.#checkStore(), { ...this.#options, signal: this.#stopping.signal });
   }
 
   /** Must be called when topics, leaders or the configurations of topics have changed. */
@@ -179,6 +191,7 @@ export class BrokerTiering {
         return;
       } catch (error) {
         const { retriable, message } = error as KafkaError;
+        this.#storeError = message;
         if (!hasReported && !signal.aborted && (failures > 0 || !retriable)) {
           hasReported = true;
           logger.error({}, `tiered storage does not work: ${message}`);
