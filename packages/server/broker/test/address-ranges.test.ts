@@ -11,9 +11,9 @@ import {
   newMetadataRequestTopic,
 } from '@skarab/protocol';
 import { eventually } from '../../../../tests/harness/eventually.ts';
+import { startInMemoryNode } from '../../../../tests/harness/in-memory-node.ts';
 import { ADMIN, authorizationProperties, userOf } from './authorization/authorization-script.ts';
 import { Users } from './authorization/users.ts';
-import { startInMemoryNode } from './in-memory-node.ts';
 
 const [DENY, ALLOW] = [2, 3];
 

@@ -7,11 +7,11 @@ import { after, test } from 'node:test';
 import { ApiKey, apiCodecs, apiInfo, ErrorCode, errorName } from '@skarab/protocol';
 import { MemoryStorage } from '@skarab/storage';
 import { quietPeriod } from '../../../../tests/harness/delays.ts';
+import { startInMemoryNode } from '../../../../tests/harness/in-memory-node.ts';
 import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
 import { type AccessRule, accessRules, type ListenerKind } from '../../../../tools/api-access/access-rules.ts';
 import { ADMIN, authorizationProperties, createTopics, userOf } from './authorization/authorization-script.ts';
 import { Users } from './authorization/users.ts';
-import { startInMemoryNode } from './in-memory-node.ts';
 
 const LISTENERS = ['broker', 'controller'] as const;
 const STRANGER = userOf('');

@@ -1,9 +1,9 @@
 /** Enforcement of client quotas. `tests/interop/jvm-tools/quota-enforcement.test.ts` compares it with JVM Kafka. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { startInMemoryNode } from '../../../../tests/harness/in-memory-node.ts';
 import { QuotaClient, type TimedResponse } from '../../../../tests/harness/raw-client/quota-client.ts';
 import { assertFasterThan } from '../../../../tests/harness/time-limits.ts';
-import { startInMemoryNode } from './in-memory-node.ts';
 import { makeTopic } from './scripts/messages.ts';
 import { initializeShareGroup, shareFetch } from './share-member.ts';
 import { Normaliser } from './transcript/normalise.ts';

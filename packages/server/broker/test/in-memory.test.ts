@@ -1,6 +1,6 @@
 /** A node with memory storage in this process responds to the same scripts with the same transcripts. */
 import { test } from 'node:test';
-import { startInMemoryNode } from './in-memory-node.ts';
+import { startInMemoryNode } from '../../../../tests/harness/in-memory-node.ts';
 import { brokerProperties, scripts } from './scripts/index.ts';
 import { expectAsJvm, transcribe } from './transcript/script.ts';
 

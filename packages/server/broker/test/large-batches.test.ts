@@ -22,9 +22,9 @@ import {
   type ProduceResponse,
 } from '@skarab/protocol';
 import { buildBatch, type CompressionType, compressionTypes } from '@skarab/records';
+import { type InMemoryNode, startInMemoryNode } from '../../../../tests/harness/in-memory-node.ts';
 import { connectTo, waitForTopics } from '../../../../tests/harness/raw-client/brokers.ts';
 import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
-import { type InMemoryNode, startInMemoryNode } from './in-memory-node.ts';
 
 const PRODUCE_VERSION = 9;
 const LARGE = Buffer.alloc(100_000_000);

@@ -11,9 +11,9 @@ import {
   newDescribeQuorumRequest,
 } from '@skarab/protocol';
 import { CLUSTER_NAME } from '@skarab/security';
+import { startInMemoryNode } from '../../../../tests/harness/in-memory-node.ts';
 import { freePort } from '../../../../tests/harness/ports.ts';
 import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
-import { startInMemoryNode } from './in-memory-node.ts';
 
 const [CLUSTER, LITERAL, CLUSTER_ACTION, ALLOW] = [4, 3, 9, 3];
 const SHARED = {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ApiKey, newDeleteTopicsRequest } from '@skarab/protocol';
 import { renderPrometheus } from '@skarab/telemetry';
-import { startInMemoryNode } from './in-memory-node.ts';
+import { startInMemoryNode } from '../../../../tests/harness/in-memory-node.ts';
 import { batch, fetch, makeTopic, produce } from './scripts/messages.ts';
 import { Normaliser } from './transcript/normalise.ts';
 import { Recorder } from './transcript/recorder.ts';

@@ -6,9 +6,9 @@ import { type TestContext, test } from 'node:test';
 import { CertificateAuthority } from '@skarab/network/testing';
 import { ApiKey, apiCodecs, errorName, newCreatableTopic } from '@skarab/protocol';
 import { renderPrometheus } from '@skarab/telemetry';
+import { startInMemoryNode } from '../../../../tests/harness/in-memory-node.ts';
 import { freePort } from '../../../../tests/harness/ports.ts';
 import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
-import { startInMemoryNode } from './in-memory-node.ts';
 
 const ca = new CertificateAuthority('test CA');
 const TOKEN_APIS = [

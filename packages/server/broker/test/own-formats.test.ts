@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MemoryStorage } from '@skarab/storage';
 import { assertFrozen, newerVersionOf, sampleOf } from '../../../../tests/harness/formats.ts';
+import { startInMemoryNode } from '../../../../tests/harness/in-memory-node.ts';
 import { trackDirectories } from '../src/node/known-directories.ts';
-import { startInMemoryNode } from './in-memory-node.ts';
 
 const COMMITTED = '/data/__cluster_metadata-0/committed-offset';
 const withoutDigits = (text: string): string => text.replace(/\d/g, '0');

@@ -12,7 +12,7 @@ import { test } from 'node:test';
 import { ApiKey, ErrorCode } from '@skarab/protocol';
 import { iterateBatches } from '@skarab/records';
 import { DiskStorage } from '@skarab/storage';
-import { startInMemoryNode } from './in-memory-node.ts';
+import { startInMemoryNode } from '../../../../tests/harness/in-memory-node.ts';
 import { batch, makeTopic, produce } from './scripts/messages.ts';
 import { initializeShareGroup, shareFetch } from './share-member.ts';
 import { Normaliser } from './transcript/normalise.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MemoryStorage } from '@skarab/storage';
-import { startInMemoryNode } from './in-memory-node.ts';
+import { startInMemoryNode } from '../../../../tests/harness/in-memory-node.ts';
 
 test('fails to start after server.max.startup.time.ms', async () => {
   await assert.rejects(startInMemoryNode('/memory', { 'log.dirs': '/memory', 'server.max.startup.time.ms': '0' }), {

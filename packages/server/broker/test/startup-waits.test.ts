@@ -6,8 +6,8 @@ import { describe, type TestContext, test } from 'node:test';
 import { type Logger, silentLogger } from '@skarab/base';
 import type { Dialer } from '@skarab/connections';
 import { eventually } from '../../../../tests/harness/eventually.ts';
+import { startInMemoryNode } from '../../../../tests/harness/in-memory-node.ts';
 import { freePort } from '../../../../tests/harness/ports.ts';
-import { startInMemoryNode } from './in-memory-node.ts';
 
 const TIMEOUT = 'initial.broker.registration.timeout.ms';
 

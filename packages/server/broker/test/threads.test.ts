@@ -19,10 +19,10 @@ import {
 } from '@skarab/protocol';
 import { buildBatch, type CompressionType } from '@skarab/records';
 import { renderPrometheus } from '@skarab/telemetry';
+import { type InMemoryNode, startInMemoryNode } from '../../../../tests/harness/in-memory-node.ts';
 import { freePort } from '../../../../tests/harness/ports.ts';
 import { connectTo, waitForTopics } from '../../../../tests/harness/raw-client/brokers.ts';
 import type { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
-import { type InMemoryNode, startInMemoryNode } from './in-memory-node.ts';
 
 const ca = new CertificateAuthority('test CA');
 

@@ -4,7 +4,7 @@ import { systemClock } from '@skarab/base';
 import { Listener, TlsAcceptor } from '@skarab/network';
 import { CertificateAuthority } from '@skarab/network/testing';
 import { Kafka, logLevel } from 'kafkajs';
-import { startInMemoryNode } from './in-memory-node.ts';
+import { startInMemoryNode } from '../../../../tests/harness/in-memory-node.ts';
 
 test('a client produces and fetches over TLS', async (t) => {
   const testCa = new CertificateAuthority('test CA');

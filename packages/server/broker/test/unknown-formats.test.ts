@@ -6,7 +6,7 @@ import { encodeSnapshot } from '@skarab/log';
 import { buildBatch, buildControlBatch, type ControlRecordType, iterateBatches } from '@skarab/records';
 import { MemoryStorage } from '@skarab/storage';
 import { newerVersionOf } from '../../../../tests/harness/formats.ts';
-import { startInMemoryNode } from './in-memory-node.ts';
+import { startInMemoryNode } from '../../../../tests/harness/in-memory-node.ts';
 
 const METADATA = '/data/a/__cluster_metadata-0';
 const SEGMENT = `${METADATA}/00000000000000000000.log`;

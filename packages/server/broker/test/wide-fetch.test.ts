@@ -19,9 +19,9 @@ import {
   type ProduceResponse,
 } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
+import { startInMemoryNode } from '../../../../tests/harness/in-memory-node.ts';
 import { connectTo, scratchDirectory, waitForTopics } from '../../../../tests/harness/raw-client/brokers.ts';
 import type { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
-import { startInMemoryNode } from './in-memory-node.ts';
 
 const PARTITIONS = 1100;
 const MAX_PARTITIONS_WITH_RECORDS = 500;

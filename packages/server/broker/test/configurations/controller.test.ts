@@ -9,8 +9,8 @@ import {
   newIncrementalAlterConfigsRequestAlterConfigsResource,
 } from '@skarab/protocol';
 import { until } from '../../../../../tests/harness/eventually.ts';
+import { startInMemoryNode } from '../../../../../tests/harness/in-memory-node.ts';
 import { freePort } from '../../../../../tests/harness/ports.ts';
-import { startInMemoryNode } from '../in-memory-node.ts';
 import { connect } from '../replication/test-producer.ts';
 
 test('a controller applies the dynamic configurations of all nodes and its own', async (t) => {

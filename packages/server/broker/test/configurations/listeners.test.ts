@@ -14,8 +14,8 @@ import {
   newIncrementalAlterConfigsRequestAlterConfigsResource,
 } from '@skarab/protocol';
 import { until } from '../../../../../tests/harness/eventually.ts';
+import { startInMemoryNode } from '../../../../../tests/harness/in-memory-node.ts';
 import { freePort } from '../../../../../tests/harness/ports.ts';
-import { startInMemoryNode } from '../in-memory-node.ts';
 import { connect } from '../replication/test-producer.ts';
 
 test('opens an added listener once its port is free, and closes a removed one', async (t) => {

@@ -8,13 +8,15 @@ import { BrokerConfig } from '@skarab/config';
 import { formatDirectories } from '@skarab/metadata';
 import { MemoryStorage } from '@skarab/storage';
 import type { MetricsRegistry } from '@skarab/telemetry';
-import { freePort } from '../../../../tests/harness/ports.ts';
-import type { Target } from './transcript/script.ts';
+import { freePort } from './ports.ts';
 
 const NODE_ID = 1;
 const CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';
 
-export interface InMemoryNode extends Target {
+export interface InMemoryNode {
+  readonly port: number;
+  readonly controllerPort: number;
+  readonly dataDir: string;
   readonly metrics: MetricsRegistry;
   stop(): Promise<void>;
 }

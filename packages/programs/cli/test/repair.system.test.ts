@@ -9,12 +9,12 @@ import { runProgram } from '@skarab/command-line/testing';
 import { ApiKey, type ElectLeadersResponse, ErrorCode } from '@skarab/protocol';
 import { designatedElections } from '@skarab/protocol/repair';
 import { DiskStorage, MemoryStorage } from '@skarab/storage';
-import { doctorCommand } from '../../../packages/programs/cli/src/commands/doctor-command.ts';
-import { repairCommand } from '../../../packages/programs/cli/src/repair/repair-command.ts';
-import { skarab } from '../../../packages/programs/cli/src/skarab.ts';
-import { type InMemoryNode, startInMemoryNode } from '../../../packages/server/broker/test/in-memory-node.ts';
-import { eventually } from '../../harness/eventually.ts';
-import { RawClient } from '../../harness/raw-client/raw-client.ts';
+import { eventually } from '../../../../tests/harness/eventually.ts';
+import { type InMemoryNode, startInMemoryNode } from '../../../../tests/harness/in-memory-node.ts';
+import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
+import { doctorCommand } from '../src/commands/doctor-command.ts';
+import { repairCommand } from '../src/repair/repair-command.ts';
+import { skarab } from '../src/skarab.ts';
 
 const program = skarab([repairCommand, doctorCommand], '1.2.3');
 const run = (...args: string[]) => runProgram(program, ['repair', ...args]);
