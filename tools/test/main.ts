@@ -10,6 +10,7 @@ import { readDurations, saveDurations } from './durations.ts';
 import { gateFiles } from './gate.ts';
 import { type JobResult, runJob } from './job-process.ts';
 import { exploringJobs, type Job, planJobs } from './jobs.ts';
+import { Passes } from './passes.ts';
 import { Report } from './report.ts';
 import { requirementsFinder, runsOn } from './requirements.ts';
 import { selectFiles, testFiles, tierOf } from './tiers.ts';
@@ -27,6 +28,7 @@ const USAGE = `Usage: npm test -- [OPTION…] [PATH…]
   --record          asks JVM Kafka, and renews the recordings of the selected files
   --full            also runs the cases that only test:full runs, and checks recordings with JVM Kafka
   --timed           also checks limits on wall time, one file after the other; needs a quiet machine
+  --resume          test:full leaves out the files that have passed on this commit
   --minutes N       test:explore starts no new run after this time; the default is 10
   --jobs N          the number of processes at a time
   --save-durations  writes the durations of the files that passed to tools/test/durations.json
@@ -56,6 +58,7 @@ const { values: options, positionals: filters } = parseArgs({
     record: flag,
     full: flag,
     timed: flag,
+    resume: flag,
     'save-durations': flag,
     list: flag,
     help: flag,
@@ -63,6 +66,8 @@ const { values: options, positionals: filters } = parseArgs({
   allowPositionals: true,
 });
 const isFull = options.full || options.plan === 'full';
+const isFullAsScripted = isFull && options.plan !== 'explore' && !(options.name ?? options.seed ?? process.env['SEED']);
+const passes = isFullAsScripted ? new Passes(root, options.timed) : undefined;
 
 /** The files of each command of package.json. */
 const PLANS: Readonly<Record<string, (all: readonly string[]) => readonly string[]>> = {
@@ -77,6 +82,7 @@ async function main(): Promise<void> {
   if (options.help) return console.log(USAGE);
   const plan = PLANS[options.plan];
   if (plan === undefined || ![options.minutes, options.jobs ?? 1].every((text) => Number(text) > 0)) return fail(USAGE);
+  if (options.resume && passes === undefined) return fail('--resume needs test:full, without --name and --seed.');
 
   const all = testFiles(root);
   let files = selectFiles(plan(all), filters, options.plan === 'quick' ? all : []);
@@ -86,6 +92,11 @@ async function main(): Promise<void> {
   const unsupported = files.filter((file) => !runsOn(process.platform, read(file)));
   for (const file of unsupported) console.error(`${file} is skipped, because it needs another platform.`);
   files = files.filter((file) => !unsupported.includes(file));
+  if (options.resume) {
+    files = [...new Set(files).difference(passes!.read())];
+    console.error(passes!.summary(all.length));
+    if (files.length === 0) return;
+  }
   if (options.list) return console.log(files.join('\n'));
 
   if (!['quick', 'system'].includes(options.plan) && !install(files) && process.env['CI'] === 'true')
@@ -94,6 +105,7 @@ async function main(): Promise<void> {
   if (options.watch || options.coverage) return runWithNode(files);
 
   const results = await run(files);
+  if (passes !== undefined) console.log(passes.summary(all.length));
   if (options['save-durations']) saveDurations(root, measuredDurations(results));
 }
 
@@ -173,7 +185,9 @@ async function run(files: readonly string[]): Promise<JobResult[]> {
         if (stop.signal.aborted) return;
         report.started(job);
         const execArgv = nodeOptions(job.files);
-        report.finished(await runJob(job, { ...jobOptions, execArgv, signal: AbortSignal.any([stop.signal]) }));
+        const result = await runJob(job, { ...jobOptions, execArgv, signal: AbortSignal.any([stop.signal]) });
+        report.finished(result);
+        passes?.record(result);
       }
     };
     await Promise.all(Array.from({ length: concurrency }, work));
