@@ -82,8 +82,11 @@ function textOf(input: unknown): string {
   return typeof input === 'function' ? String(input).replace(/[\s,]/g, '') : JSON.stringify(input);
 }
 
+/** In a process that several files share, a test's full name begins with its file. */
+const FILE_SUITE = /^(\S+\.test\.ts) > /;
+
 function testFileOf(t: TestContext): string {
-  return relative(root, t.filePath!).replaceAll('\\', '/');
+  return FILE_SUITE.exec(t.fullName)?.[1] ?? relative(root, t.filePath!).replaceAll('\\', '/');
 }
 
 /** The directory is named after the package or tier, and the file after the test. */
@@ -91,6 +94,7 @@ function recordingOf(t: TestContext): string {
   const [top, tier = '', pkg = ''] = testFileOf(t).split('/');
   const area = top === 'packages' ? pkg : tier;
   const name = t.fullName
+    .replace(FILE_SUITE, '')
     .toLowerCase()
     .match(/[a-z0-9]+/g)!
     .join('-')

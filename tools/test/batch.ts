@@ -1,12 +1,8 @@
-/** Runs the test files that its arguments name in one process. */
-import { before } from 'node:test';
+/**
+ * Runs the test files that its arguments name in one process. Each file becomes a suite with the name of its path, so
+ * its top-level hooks apply only to its own tests. A file is loaded only after the previous one has ended.
+ */
+import { suite } from 'node:test';
 import { pathToFileURL } from 'node:url';
 
-// Loading blocks the event loop, so no test starts until all files are loaded.
-const loaded = Promise.withResolvers<void>();
-before(() => loaded.promise);
-try {
-  for (const file of process.argv.slice(2)) await import(pathToFileURL(file).href);
-} finally {
-  loaded.resolve();
-}
+for (const file of process.argv.slice(2)) await suite(file, () => import(pathToFileURL(file).href));

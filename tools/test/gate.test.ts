@@ -63,7 +63,7 @@ test('finds the software and the seeds that a file needs through its helpers', (
   const requirementsOf = requirementsFinder(root);
   assert.deepEqual(requirementsOf(SMOKE_TESTS.librdkafka).software, ['kcat']);
   assert.equal(requirementsOf(SMOKE_TESTS.librdkafka).isSeeded, false);
-  assert.ok(requirementsOf('packages/services/connect/test/rest-api.test.ts').needsOwnProcess);
+  assert.ok(requirementsOf('packages/shared/network/test/greedy-clients.test.ts').needsOwnProcess);
   assert.ok(requirementsOf(SMOKE_TESTS.PostgreSQL).software.includes('postgres-newest'));
   assert.ok(requirementsOf('packages/programs/sim/test/sweeps.system.test.ts').isSeeded);
 });

@@ -60,15 +60,15 @@ export async function runJob(job: Job, options: JobOptions): Promise<JobResult> 
 
 /** Resolves with how the process ended, such as `code 0`. */
 async function runProcess({ files, seed }: Job, logs: string, options: JobOptions): Promise<string> {
-  const paths = files.map((file) => join(options.root, file));
   const args = [
     ...options.execArgv,
+    `--import=${import.meta.resolve('./resolve-sources.ts')}`,
     '--test-reporter=spec',
     '--test-reporter-destination=stdout',
     `--test-reporter=${import.meta.resolve('./result-reporter.ts')}`,
     `--test-reporter-destination=${join(logs, 'results.jsonl')}`,
-    ...(paths.length > 1 ? [join(import.meta.dirname, 'batch.ts')] : []),
-    ...paths,
+    ...(files.length > 1 ? [join(import.meta.dirname, 'batch.ts')] : []),
+    ...files,
   ];
   const env = { ...process.env, SKARAB_TEST_LOGS: logs, ...(seed !== undefined && { SEED: String(seed) }) };
   const output = options.isVerbose ? 'inherit' : openSync(join(logs, 'output.log'), 'w');

@@ -7,17 +7,18 @@ test('long files start first, and short ones of a package share processes if the
     'packages/x/log/src/a.test.ts': 1,
     'packages/x/log/src/b.test.ts': 1,
     'packages/x/log/src/c.test.ts': 1,
-    'packages/x/log/test/d.test.ts': 9,
-    'packages/x/log/test/e.test.ts': 9,
-    'packages/x/log/test/f.test.ts': 9,
-    'packages/x/log/test/g.test.ts': 9,
+    'packages/x/log/test/d.test.ts': 19,
+    'packages/x/log/test/e.test.ts': 19,
+    'packages/x/log/test/f.test.ts': 19,
+    'packages/x/log/test/g.test.ts': 19,
+    'packages/x/log/test/j.test.ts': 19,
     'packages/x/raft/src/h.test.ts': 1,
     'packages/x/raft/src/i.test.ts': 30,
   };
   const jobs = planJobs(Object.keys(durations), durations, (file) => !file.endsWith('b.test.ts'));
   assert.deepEqual(
     jobs.map(({ files }) => files.map((file) => file.at(-9)).join('')),
-    ['i', 'ac', 'b', 'def', 'g', 'h'],
+    ['i', 'ac', 'b', 'defg', 'j', 'h'],
   );
 });
 

@@ -1,6 +1,6 @@
 /** Divides test files into jobs, each of which is one process, and orders them. */
 import { type Durations, expectedSeconds } from './durations.ts';
-import { groupOf, tierOf } from './tiers.ts';
+import { groupOf, weightOf } from './tiers.ts';
 
 export interface Job {
   /** Several files only of one package. */
@@ -10,10 +10,10 @@ export interface Job {
 }
 
 /** Longer jobs start first, so that no core is idle at the end of a run. */
-const LONG_SECONDS = 10;
+const LONG_SECONDS = 20;
 
 /** A shared process takes no further file after this sum of durations. */
-const SHARED_SECONDS = 25;
+const SHARED_SECONDS = 60;
 
 /**
  * Returns the jobs in the order in which they start: the long ones, and then package by package.
@@ -27,7 +27,7 @@ export function planJobs(files: readonly string[], durations: Durations, mayShar
 
   for (const file of files.toSorted()) {
     const seconds = expectedSeconds(file, durations);
-    const isShared = tierOf(file) === 'quick' && seconds < LONG_SECONDS && mayShare(file);
+    const isShared = weightOf(file) === 'light' && seconds < LONG_SECONDS && mayShare(file);
     // Unit tests stay apart from those that start servers.
     const kind = `${groupOf(file)} ${file.includes('/src/')}`;
     const job = (isShared ? unfilled.get(kind) : undefined) ?? { files: [], seconds: 0 };

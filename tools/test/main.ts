@@ -13,7 +13,7 @@ import { exploringJobs, type Job, planJobs } from './jobs.ts';
 import { Passes } from './passes.ts';
 import { Report } from './report.ts';
 import { requirementsFinder, runsOn } from './requirements.ts';
-import { selectFiles, testFiles, tierOf } from './tiers.ts';
+import { selectFiles, testFiles, tierOf, weightOf } from './tiers.ts';
 
 const USAGE = `Usage: npm test -- [OPTION…] [PATH…]
        npm run test:system|test:gate|test:full|test:explore -- [OPTION…] [PATH…]
@@ -187,15 +187,16 @@ async function run(files: readonly string[]): Promise<JobResult[]> {
         const execArgv = nodeOptions(job.files);
         const result = await runJob(job, { ...jobOptions, execArgv, signal: AbortSignal.any([stop.signal]) });
         report.finished(result);
-        passes?.record(result);
+        // With CI=true, missing software fails a test instead of skipping it.
+        passes?.record(result, process.env['CI'] === 'true');
       }
     };
     await Promise.all(Array.from({ length: concurrency }, work));
   };
 
-  // Tests often wait, so spare processes keep the cores busy. Those of the slower tiers start several servers each.
-  const spare = files.every((file) => tierOf(file) === 'quick') ? 3 : 1;
-  const concurrency = isVerbose || options.timed ? 1 : Number(options.jobs ?? availableParallelism() + spare);
+  // Tests often wait, so spare processes keep the cores busy.
+  const concurrency = (spare: number): number =>
+    isVerbose || options.timed ? 1 : Number(options.jobs ?? availableParallelism() + spare);
 
   if (jobs === undefined) {
     const endMs = performance.now() + Number(options.minutes) * 60_000;
@@ -205,13 +206,13 @@ async function run(files: readonly string[]): Promise<JobResult[]> {
         () => randomInt(1e9),
         () => performance.now() > endMs,
       ),
-      concurrency,
+      concurrency(1),
     );
   } else {
-    // The files of the tier long fill the machine, so they run last and alone.
-    const isLong = (job: Job): boolean => tierOf(job.files[0]!) === 'long';
-    await runAll(jobs.filter((job) => !isLong(job)).values(), concurrency);
-    await runAll(jobs.filter(isLong).values(), 1);
+    const { light = [], heavy = [], exclusive = [] } = Object.groupBy(jobs, (job) => weightOf(job.files[0]!));
+    await runAll(light.values(), concurrency(3));
+    await runAll(heavy.values(), concurrency(1));
+    await runAll(exclusive.values(), 1);
   }
 
   clearInterval(progress);

@@ -20,13 +20,13 @@ export class Passes {
     return new Set(existsSync(this.#path) ? readFileSync(this.#path, 'utf8').match(/.+/g) : []);
   }
 
-  /** A job with skipped tests has not passed, and a failure withdraws an earlier pass. */
-  record({ job, counts, failures }: Pick<JobResult, 'job' | 'counts' | 'failures'>): void {
+  /** A failure withdraws an earlier pass. Skipped tests prevent a pass unless `acceptsSkips` is set. */
+  record({ job, counts, failures }: Pick<JobResult, 'job' | 'counts' | 'failures'>, acceptsSkips = false): void {
     if (this.#commit === undefined || cleanCommit(this.#root) !== this.#commit) return;
     const passed = this.read();
     for (const file of job.files) {
       if (failures.length > 0) passed.delete(file);
-      else if (counts.skipped === 0) passed.add(file);
+      else if (acceptsSkips || counts.skipped === 0) passed.add(file);
     }
     mkdirSync(dirname(this.#path), { recursive: true });
     writeFileSync(this.#path, `${[...passed].sort().join('\n')}\n`);

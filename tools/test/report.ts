@@ -68,8 +68,7 @@ export class Report {
 
   #describe({ names, file, error }: Failure, { job, logs }: JobResult): string {
     const { root, flags } = this.#options;
-    const definedIn = file === undefined ? '' : relative(root, file).replaceAll('\\', '/');
-    const files = job.files.includes(definedIn) ? [definedIn] : job.files;
+    const files = file === undefined ? job.files : [file];
     const command = ['npm test --', ...files, ...flags];
     if (job.seed !== undefined) command.push(`--seed ${job.seed}`);
     // A dot stands for each character that a regular expression or any shell treats as special.

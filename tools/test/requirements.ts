@@ -5,7 +5,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { dirname, join as joinPosix } from 'node:path/posix';
 import { SOFTWARE, type Software } from '../../tests/interop/software.ts';
-import { importsOf } from '../check/source-text.ts';
 import { isTest } from '../check/workspace.ts';
 
 export interface Requirements {
@@ -17,22 +16,26 @@ export interface Requirements {
   readonly needsOwnProcess: boolean;
 }
 
-/** Hooks and top-level awaits, mocks, global state, and measurements of the process. */
+/** Global state, mocks that outlive a test or stop all timers, and measurements of the process. */
 const USES_PROCESS =
-  /^(before|after)(Each)?\(|^(const .* = )?await |\b(process\.(?!execPath)|globalThis|mock\.|cpuTimer|node:(v8|perf_hooks|module))/m;
+  /\b(process\.(?!execPath|roles|pid|platform|ts\b)\w|globalThis|(?<!\bt\.)mock\.(method|module)|mock\.timers|cpuTimer|node:(v8|perf_hooks|module))/;
+/** A helper is loaded once, so its hooks would apply only to the first file that imports it. */
+const TOP_LEVEL_HOOK = /^(before|after)(Each)?\(/m;
+/** A parser would delay every run by seconds. */
+const RELATIVE_IMPORT = /(?<=\b(?:from |import |import\(\s*|meta\.resolve\()')\.[^']+/g;
 
 /** Returns a function that finds the requirements of a test file. It reads each file once. */
 export function requirementsFinder(root: string): (file: string) => Requirements {
-  const modules = new Map<string, { readonly imports: string[]; readonly software: Software[] }>();
+  const modules = new Map<string, { imports: string[]; software: Software[]; hasHook: boolean }>();
   const load = (file: string) => {
     const text = readFileSync(join(root, file), 'utf8');
-    const imports = importsOf(text)
-      .filter(({ specifier }) => specifier.startsWith('.'))
-      .map(({ specifier }) => joinPosix(dirname(file), specifier))
+    const imports = (text.match(RELATIVE_IMPORT) ?? [])
+      .map((specifier) => joinPosix(dirname(file), specifier))
       .filter((path) => isTest(path) && existsSync(join(root, path)));
     // The name may reach the call through a variable, so every name in the file counts.
     const software = text.includes('requireThirdParty(') ? SOFTWARE.filter((name) => text.includes(`'${name}'`)) : [];
-    modules.set(file, { imports, software: file === 'tests/interop/harness.ts' ? [] : software });
+    const hasHook = TOP_LEVEL_HOOK.test(text);
+    modules.set(file, { imports, hasHook, software: file === 'tests/interop/harness.ts' ? [] : software });
     return modules.get(file)!;
   };
 
@@ -40,9 +43,9 @@ export function requirementsFinder(root: string): (file: string) => Requirements
     const reached = new Set([file]);
     for (const path of reached) for (const imported of (modules.get(path) ?? load(path)).imports) reached.add(imported);
     const software = new Set(reached.values().flatMap((path) => modules.get(path)!.software));
-    // A recording is named after the file that the process was started with.
     const needsOwnProcess =
-      reached.has('tests/harness/recordings.ts') || USES_PROCESS.test(readFileSync(join(root, file), 'utf8'));
+      reached.values().some((path) => path !== file && modules.get(path)!.hasHook) ||
+      USES_PROCESS.test(readFileSync(join(root, file), 'utf8'));
     return { software: [...software], isSeeded: reached.has('tests/harness/seeds.ts'), needsOwnProcess };
   };
 }

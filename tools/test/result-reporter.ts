@@ -5,7 +5,7 @@ import { inspect } from 'node:util';
 export interface Failure {
   /** The name of the test, after those of its parents. Empty if the process failed outside a test. */
   readonly names: readonly string[];
-  /** The absolute path of the file that defines the test, which may be a helper. */
+  /** The test file, if the process has run several. */
   readonly file?: string | undefined;
   readonly error: string;
 }
@@ -28,6 +28,7 @@ export default async function* resultLines(events: AsyncIterable<TestEvent>): As
     const { error } = data.details;
     if ('failureType' in error && error.failureType === 'subtestsFailed') continue;
     const names = [...started.slice(0, data.nesting), data.name];
-    yield line({ failure: { names, file: data.file, error: inspect(error.cause ?? error) } });
+    const file = names[0]!.endsWith('.test.ts') ? names.shift() : undefined;
+    yield line({ failure: { names, file, error: inspect(error.cause ?? error) } });
   }
 }

@@ -38,7 +38,7 @@ async function run(
 
 test('prints a line for the package and the summary, and deletes the logs, if all tests pass', async (t) => {
   const { printed, hasLogs } = await run(t, ["test('a', () => console.log('noise'));", "test.skip('b');"]);
-  assert.match(printed, /^✔ suite +[\d.]+ s +1 passed, 1 skipped\n\nℹ tests 2\nℹ suites 0\nℹ pass 1\nℹ fail 0\n/);
+  assert.match(printed, /^✔ suite +[\d.]+ s +1 passed, 1 skipped\n\nℹ tests 2\nℹ suites 2\nℹ pass 1\nℹ fail 0\n/);
   assert.equal(hasLogs, false);
 });
 
@@ -50,9 +50,20 @@ test('prints a failure with its file, seed and name before the summary, and keep
   assert.equal(hasLogs, true);
 });
 
+test('the hooks of a file apply only to its own tests, and have ended before the next file loads', async (t) => {
+  const first = `const steps = (globalThis.steps = []);
+    await new Promise(setImmediate);
+    test.beforeEach(() => steps.push('before'));
+    test.after(() => new Promise(setImmediate).then(() => steps.push('after')));
+    test('a', () => steps.push('a'));`;
+  const second = "steps.push('load'); test('b', (t) => t.assert.equal(steps.join(), 'before,a,after,load'));";
+  assert.match((await run(t, [first, second])).printed, /^✔ suite .* 2 passed\n/);
+});
+
 for (const [what, body] of Object.entries({
   'cannot be loaded': "await import('./missing.ts');",
   'exits with code 0 during a test': "test('a', () => process.exit(0));",
+  'has a hook that throws': "test('a'); test.after(() => { throw new Error('hook'); });",
   'is killed': "test('a', () => process.kill(process.pid, 'SIGKILL'));",
   'has a test that never settles': "test('a', () => new Promise(() => {}));",
   'throws after its tests': "test('a', () => void setTimeout(() => { throw new Error('late'); }, 1));",

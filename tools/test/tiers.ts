@@ -17,6 +17,15 @@ export function tierOf(path: string): Tier {
   return TIERS.find((tier) => path.startsWith(`tests/${tier}/`)) ?? 'quick';
 }
 
+/**
+ * Returns how much of the machine a file needs. Most light files run their servers inside the test's process, heavy
+ * ones start several processes, and exclusive ones need all cores.
+ */
+export function weightOf(path: string): 'light' | 'heavy' | 'exclusive' {
+  if (tierOf(path) === 'long') return 'exclusive';
+  return tierOf(path) === 'interop' || /^tests\/(system|interop)\//.test(path) ? 'heavy' : 'light';
+}
+
 /** Returns the package of a file, or else its suite, such as `tests/interop/cluster`. Results are reported by group. */
 export function groupOf(path: string): string {
   const directories = path.split('/').slice(0, -1);
