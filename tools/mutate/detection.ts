@@ -1,6 +1,6 @@
 /** Breaks a rule and runs its test. Files stay unchanged: the test loads the broken source from memory. */
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
@@ -11,9 +11,13 @@ const FILE_TIMEOUT_MS = 900_000;
 const root = resolve(import.meta.dirname, '../..');
 const loader = pathToFileURL(join(import.meta.dirname, 'load-broken.ts')).href;
 
+/** A test has timed out. A slow machine causes that as well as a broken rule. */
+export class InconclusiveError extends Error {}
+
 /**
  * Returns the first failing test of a file, or null. `broken` replaces a module.
  *
+ * @throws InconclusiveError after a timeout.
  * @throws Error if the process fails outside a test.
  */
 async function findFailure(
@@ -21,7 +25,7 @@ async function findFailure(
   broken: { readonly url: string; readonly source: string } | null,
 ): Promise<string | null> {
   const options = ['--import', loader, '--test-reporter=tap', `--test-timeout=${TEST_TIMEOUT_MS}`];
-  const child = spawn(process.execPath, [...options, join(root, test)], {
+  const child = spawn(process.execPath, [...options, resolve(root, test)], {
     cwd: root,
     env: {
       ...process.env,
@@ -40,15 +44,21 @@ async function findFailure(
     errors += piece;
   });
 
+  let name: string | undefined;
   for await (const line of createInterface(child.stdout)) {
-    const name = /^\s*not ok \d+ - (.*)/.exec(line)?.[1];
-    if (name === undefined) continue;
+    name = /^\s*not ok \d+ - (.*)/.exec(line)?.[1] ?? name;
+    const failureType = /^\s*failureType: '(\w+)'/.exec(line)?.[1];
+    // The parent of a cancelled test reports the reason.
+    if (name === undefined || failureType === undefined || failureType === 'cancelledByParent') continue;
     // One failure is enough.
     child.kill('SIGKILL');
+    if (failureType === 'testTimeoutFailure') throw new InconclusiveError(`"${name}" has timed out`);
     return name;
   }
 
   const code = await ended;
+  if (child.killed) throw new InconclusiveError(`${test} has timed out`);
+  if (name !== undefined) return name;
   if (code !== 0) throw new Error(`${test} exited with ${code ?? 'a signal'}: ${errors}`);
   return null;
 }
@@ -63,7 +73,7 @@ const baselineFailures = new Map<string, Promise<string | null>>();
  */
 export async function findDetectingTest(rule: Rule): Promise<string | null> {
   const { file, test } = rule;
-  const path = join(root, file);
+  const path = realpathSync(resolve(root, file));
   const source = breakRule(readFileSync(path, 'utf8'), rule);
   const detectedBy = await findFailure(test, { url: pathToFileURL(path).href, source });
   if (detectedBy === null) return null;

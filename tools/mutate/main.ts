@@ -5,10 +5,10 @@
  * Usage: node tools/mutate/main.ts [WORD…]
  *   WORD…    only rules whose description, file or test contains one of these
  *
- * Exits with code 1 if a test passes although its rule is broken, or if the code of a rule has changed so that it can't
- * be broken.
+ * Exits with code 1 if a test times out, if it passes although its rule is broken, or if the code of a rule has changed
+ * so that it can't be broken.
  */
-import { findDetectingTest, readRules } from './detection.ts';
+import { findDetectingTest, InconclusiveError, readRules } from './detection.ts';
 
 const words = process.argv.slice(2);
 const rules = readRules().filter(
@@ -24,7 +24,8 @@ for (const rule of rules) {
     );
   } catch (error) {
     failures++;
-    console.log(`FAILED        ${rule.rule}: ${(error as Error).message}`);
+    const verdict = error instanceof InconclusiveError ? 'INCONCLUSIVE' : 'FAILED';
+    console.log(`${verdict.padEnd(14)}${rule.rule}: ${(error as Error).message}`);
   }
 }
 console.log(`${rules.length} rules broken, ${failures} not detected`);
