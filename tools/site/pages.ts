@@ -18,7 +18,7 @@ function placeOf(path: string): string {
 /**
  * Returns the Markdown of each page, by its path in the site.
  *
- * @throws Error for a link to a file that does not exist. The generator checks anchors.
+ * @throws Error for a link to a file that does not exist.
  */
 export function readPages(root: string): Map<string, string> {
   const manuals = globSync('docs/**/*.md', { cwd: root }).map((path) => path.replaceAll('\\', '/'));

@@ -5,11 +5,24 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { withoutUnpublished } from '../pack/unpublished.ts';
 import { root } from '../pack/workspaces.ts';
+import { deadAnchors } from './anchors.ts';
 import { withCharts } from './charts.ts';
 import { readPages, sidebarOf } from './pages.ts';
 
 test('every link of the manuals leads to a file, and the index names pages that have titles', () => {
   assert.ok(sidebarOf(readPages(root)).length > 3);
+});
+
+test('every anchor of the manuals leads to a heading', () => {
+  assert.deepEqual(deadAnchors(readPages(root)), []);
+});
+
+test('finds dead anchors on the same page and on others, and ignores comments in code', () => {
+  const pages = new Map([
+    ['a.md', '# A\n[](#a) [](#b) [](/b.md#from-43-to-x) [](/b.md#b-1) [](/b.md#comment)'],
+    ['b.md', '# B\n## From 4.3 to `x`\n## B\n```sh\n# comment\n```'],
+  ]);
+  assert.deepEqual(deadAnchors(pages), ['a.md has a link to a.md#b', 'a.md has a link to b.md#comment']);
 });
 
 test('no page of a published site says that there is no release', () => {
