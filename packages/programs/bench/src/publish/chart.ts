@@ -23,7 +23,7 @@ svg{--page:#fff;--text:#1f2328;--faint:#656d76;--grid:#d8dee4;--win:#0b7a75;--lo
 text{font:13px system-ui,-apple-system,"Segoe UI",Helvetica,Arial,sans-serif;fill:var(--text)}
 .card{fill:var(--page);stroke:var(--grid)}.title{font-weight:600}.end{text-anchor:end}
 .grid{stroke:var(--grid)}.par{stroke:var(--faint)}.tick{font-size:12px;fill:var(--faint);text-anchor:middle}
-.win{color:var(--win)}.loss{color:var(--loss)}.undecided{color:var(--faint)}
+.win{color:var(--win)}.loss{color:var(--loss)}
 .bar{stroke:currentColor;stroke-width:7;stroke-linecap:round;opacity:.35}.ink{fill:currentColor;font-weight:600}
 `;
 
@@ -69,7 +69,7 @@ export function renderChart(all: readonly Published[]): string {
     text(xOf(0) + 10, 24, 'win ink', 'Skarab is better →'),
     ...shapes,
     ...ticks.map((tick) => text(xOf(tick), y + 2, 'tick', tick === 0 ? 'equal' : `${2 ** Math.abs(tick)}×`)),
-    text(WIDTH / 2, y + 27, 'tick', 'Bars are 95 % confidence intervals. Grey results are undecided.'),
+    text(WIDTH / 2, y + 27, 'tick', 'Bars are 95 % confidence intervals.'),
     '</svg>\n',
   ].join('\n');
 }

@@ -38,7 +38,7 @@ function renderSummary(all: readonly Published[], chartPath: string): string[] {
     ]),
     '',
     `Measured on ${distinct(all.map(({ date }) => date))} against JVM Kafka ${distinct(all.map((one) => one.kafkaVersion))}. ` +
-      'Ratios are Skarab / JVM Kafka; a row whose interval contains 1 is undecided.' +
+      'Ratios are Skarab / JVM Kafka; undecided results, whose interval contains 1, are only in the detailed tables.' +
       (hasCaveats ? ' † marks a scenario whose detailed results have a caveat.' : ''),
   ];
 }

@@ -62,13 +62,14 @@ test('a partial run replaces only its scenarios, and the file keeps every value'
   assert.deepEqual(JSON.parse(formatPublished(merged)), merged);
 });
 
-test('the summary shows wins, losses and undecided rows', () => {
+test('the summary shows wins and losses, and leaves undecided rows to their scenario', () => {
   const noisy = { skarab: [1, 4, 1, 4], jvm: [2, 2, 2, 2] };
   const all = [published('produce-1k'), published('cold-start'), published('consume-1k', noisy)];
   const text = fillResults(block('summary'), all, 'chart.svg');
   assert.match(text, /one producer \| 2,000\/s \| 1,000\/s \| 2\.00× \(2\.00 to 2\.00\) \| better \|/);
   assert.match(text, /when idle \| 2,000 MiB \| 1,000 MiB \| 2\.00× .* \| \*\*worse\*\* \|/);
-  assert.match(text, /one consumer .* 1\.00× \(0\.28 to 3\.57\) \| undecided \|/);
+  assert.doesNotMatch(text, /one consumer/);
+  assert.match(fillResults(block('consume-1k'), all, ''), / 1\.00× \(0\.28 to 3\.57\) \| undecided \|/);
   assert.equal(fillResults(text, all, 'chart.svg'), text);
 });
 
@@ -83,9 +84,10 @@ test('the chart has wins on the right and losses on the left, whichever directio
   assert.ok(xOf(/class="win">.*cx="(\d+)"/) > equal && xOf(/class="loss">.*cx="(\d+)"/) < equal);
 });
 
-test('every default scenario has rows in the summary, and a block in docs/benchmarks.md', () => {
+test('every default scenario has a block in docs/benchmarks.md, and all but that of tail latency are in the summary', () => {
   const page = readFileSync(join(import.meta.dirname, '../../../../../docs/benchmarks.md'), 'utf8');
   const blocks = Array.from(page.matchAll(/<!-- results: (\S+) -->/g), ([, name]) => name);
   assert.deepEqual(blocks, ['summary', ...DEFAULT_SECONDS.keys()]);
-  for (const name of DEFAULT_SECONDS.keys()) assert.equal(summaryGroups([published(name)]).length, 1, name);
+  for (const name of DEFAULT_SECONDS.keys())
+    assert.equal(summaryGroups([published(name)]).length, name === 'open-loop-20k' ? 0 : 1, name);
 });

@@ -1,4 +1,7 @@
-/** The rows of the README's table and of the chart. They are chosen in advance, whoever wins them. */
+/**
+ * The rows of the README's table and of the chart. They are chosen in advance, whoever wins them. Tail latencies are
+ * not among them, because their ratios do not repeat from run to run.
+ */
 import { type MetricName, metrics } from '../report/metrics.ts';
 import { type Ratio, type Verdict, verdictOf } from '../stats/ratio.ts';
 import { type Comparison, compare, type Published } from './published.ts';
@@ -6,7 +9,6 @@ import { type Comparison, compare, type Published } from './published.ts';
 const GROUPS: Readonly<Record<string, readonly (readonly [scenario: string, metric: MetricName, label: string])[]>> = {
   'Three nodes, three replicas, TLS and tiered storage, at a fixed rate': [
     ['production', 'brokerUsPerRecord', 'CPU time per record'],
-    ['production', 'p99Ms', 'End-to-end latency, p99'],
     ['production', 'rssPeakMiB', 'Memory of all nodes'],
   ],
   'Replication without TLS, at a fixed rate': [
@@ -19,8 +21,6 @@ const GROUPS: Readonly<Record<string, readonly (readonly [scenario: string, metr
     ['produce-100k-4c', 'mbPerSecond', 'Produce 100 KiB records, four producers'],
     ['consume-1k', 'recordsPerSecond', 'Consume 1 KiB records, one consumer'],
     ['raw-fetch-64k-16conn', 'mbPerSecond', 'Fetch 64 KiB batches, 16 connections'],
-    ['open-loop-20k', 'p99Ms', 'End-to-end p99 at 20,000 records/s'],
-    ['open-loop-20k', 'p999Ms', 'End-to-end p99.9 at 20,000 records/s'],
     ['cold-start', 'firstAckMs', 'Start to the first acknowledged record'],
     ['cold-start', 'rssIdleMiB', 'Memory when idle'],
   ],
@@ -39,7 +39,7 @@ export interface SummaryGroup {
   readonly rows: readonly SummaryRow[];
 }
 
-/** Leaves out the rows of scenarios that are not published. */
+/** Leaves out undecided rows, and those of scenarios that are not published. */
 export function summaryGroups(all: readonly Published[]): SummaryGroup[] {
   const groups = Object.entries(GROUPS).map(([title, rows]) => ({
     title,
@@ -49,6 +49,7 @@ export function summaryGroups(all: readonly Published[]): SummaryGroup[] {
       const { skarab, jvm, ratio } = compare(published, metric);
       if (ratio === undefined) throw new Error(`the published scenario ${scenario} has no ratio of ${metric}`);
       const verdict = verdictOf(ratio, metrics[metric].better);
+      if (verdict === 'undecided') return [];
       return [{ skarab, jvm, ratio, metric, verdict, label: published.caveats.length > 0 ? `${label} †` : label }];
     }),
   }));
