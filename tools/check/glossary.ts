@@ -51,7 +51,7 @@ export function checkGlossary(workspace: Workspace): Finding[] {
   return workspace.files.flatMap(({ path, text }) => {
     if (EXEMPT.test(path)) return [];
     const finding = (line: number, found: string, term: string): Finding => {
-      return { level: 'error', where: `${path}:${line}`, what: `write ${term} instead of "${found.trim()}"` };
+      return { where: `${path}:${line}`, what: `write ${term} instead of "${found.trim()}"` };
     };
 
     const words = separated(`${path} ${text.replace(WORD_TABLE, (table) => table.replace(/./g, ''))}`);

@@ -20,14 +20,11 @@ test('the program checks a git working tree and exits with code 1 if there are e
   const program = join(dirname(fileURLToPath(import.meta.url)), 'layers.ts');
   const check = () => spawnSync(process.execPath, [program, root], { encoding: 'utf8' });
   const bad = check();
-  assert.equal(
-    bad.stdout,
-    'error: packages/shared/base: has no README.md\nlayers: 2 files, 1 packages, 1 errors, 0 warnings\n',
-  );
+  assert.equal(bad.stdout, 'error: packages/shared/base: has no README.md\nlayers: 2 files, 1 packages, 1 errors\n');
   assert.equal(bad.status, 1);
 
   writeFileSync(join(root, 'packages/shared/base/README.md'), '# base');
   const good = check();
-  assert.equal(good.stdout, 'layers: 3 files, 1 packages, 0 errors, 0 warnings\n');
+  assert.equal(good.stdout, 'layers: 3 files, 1 packages, 0 errors\n');
   assert.equal(good.status, 0);
 });

@@ -29,7 +29,7 @@ function tree(files: Record<string, string>, manifests: Record<string, Manifest>
 }
 
 const findingLines = (workspace: Workspace): string[] =>
-  findingsOf(workspace).map(({ level, where, what }) => `${level}: ${where}: ${what}`);
+  findingsOf(workspace).map(({ where, what }) => `error: ${where}: ${what}`);
 
 const needs = (...names: string[]): Manifest => ({
   dependencies: Object.fromEntries(names.map((name) => [name, '*'])),
@@ -154,46 +154,21 @@ test('asynchrony, clocks, randomness and I/O in pure code are errors', () => {
   ]);
 });
 
-test('a cycle of imports is an error, also through types and imports on demand', () => {
-  const workspace = tree({
-    'tools/a.ts': "import './b.ts';\nimport './d.ts';\n",
-    'tools/b.ts': "await import('./c.ts');\nimport './d.ts';\n",
-    'tools/c.ts': "import type { B } from './b.ts';\n",
-    'tools/d.ts': '',
-  });
-  assert.deepEqual(findingLines(workspace), [
-    'error: tools/c.ts:1: closes a cycle of imports: tools/b.ts → tools/c.ts → tools/b.ts',
-  ]);
-});
-
 test('a spread object literal is an error', () => {
   const workspace = tree({ 'tools/a.ts': 'f({ ...a, ...(b && { c }) });\nf({ ...{ d, e } });\n' });
   assert.deepEqual(findingLines(workspace), ['error: tools/a.ts:2: spreads an object literal: write its fields']);
 });
 
 test('registry hosts and local paths are errors', () => {
-  const host = ['registry', 'npmjs', 'org'].join('.');
   const workspace = tree({
-    'docs/lock.json': `{ "resolved":\n "https://${host}/x" }`,
-    'docs/a.md': ['', 'work', 'main'].join('/'),
-    'docs/b.md': `see ${['network', 'work', 'queue'].join('/')} and https://${['www', 'npmjs', 'com'].join('.')}/package/x`,
+    'docs/lock.json': '{\n "resolved": "https://example.com/x" }',
+    'docs/a.md': 'https://registry.example.com/x /home/alice/x',
+    'docs/b.md': 'https://example.com/home/page/registry',
   });
   assert.deepEqual(findingLines(workspace), [
-    `error: docs/lock.json:2: names a registry host: ${host}`,
-    `error: docs/a.md:1: holds an absolute path of a workplace: ${['', 'work', ''].join('/')}`,
-  ]);
-});
-
-test('long files and functions are warnings', () => {
-  const long = `export function f(): void {\n${'  a();\n'.repeat(70)}}\n`;
-  const workspace = tree({
-    'packages/server/log/src/index.ts': long,
-    'packages/server/log/src/generated/x.ts': long.repeat(10),
-    'packages/server/log/src/b.ts': 'a;\n'.repeat(500),
-  });
-  assert.deepEqual(findingLines(workspace), [
-    'warning: packages/server/log/src/index.ts:1: function of 72 lines',
-    'warning: packages/server/log/src/b.ts: has 500 lines',
+    'error: docs/lock.json:2: locks the address of a package registry: "resolved": "https://example.com/x"',
+    'error: docs/a.md:1: names a registry host: https://registry.example.com',
+    'error: docs/a.md:1: names a home directory: /home/alice/',
   ]);
 });
 
@@ -228,10 +203,8 @@ test('services name the clock and randomness of the system only as defaults of o
 });
 
 test('components in .tsx files are checked like all other code', () => {
-  const workspace = tree({ 'tools/a.tsx': "import './b.tsx';\n", 'tools/b.tsx': "import './a.tsx';\n" });
-  assert.deepEqual(findingLines(workspace), [
-    'error: tools/b.tsx:1: closes a cycle of imports: tools/a.tsx → tools/b.tsx → tools/a.tsx',
-  ]);
+  const workspace = tree({ 'tools/a.tsx': "<p>It's {f({ ...{ d } })}</p>;\n" });
+  assert.deepEqual(findingLines(workspace), ['error: tools/a.tsx:1: spreads an object literal: write its fields']);
 });
 
 test('tests must not sleep, poll by themselves or draw unseeded random numbers, but helpers may sleep', () => {

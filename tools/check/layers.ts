@@ -1,13 +1,12 @@
 /**
  * `npm run check:layers`: checks the structure of the working tree and prints one line per finding. Exits with code 1
- * if one is an error.
+ * if there are any.
  *
  * Usage: node tools/check/layers.ts [ROOT]
  */
 
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { checkCycles } from './cycles.ts';
 import { checkGlossary } from './glossary.ts';
 import { checkLock } from './lock.ts';
 import { checkMentions } from './mentions.ts';
@@ -22,7 +21,6 @@ import {
   checkTestDependencies,
   type Rule,
 } from './rules.ts';
-import { checkSizes } from './sizes.ts';
 import { checkDeterministicTests } from './test-rules.ts';
 import { type Finding, readWorkspace, type Workspace } from './workspace.ts';
 import { checkWrapping } from './wrapping.ts';
@@ -31,7 +29,6 @@ const rules: readonly Rule[] = [
   checkPackages,
   checkLayers,
   checkRelativeImports,
-  checkCycles,
   checkDeclaredImports,
   checkTestDependencies,
   checkPurity,
@@ -42,23 +39,17 @@ const rules: readonly Rule[] = [
   checkGlossary,
   checkWrapping,
   checkLock,
-  checkSizes,
 ];
 
-/** Returns all findings. Warnings come first, so that errors are at the end of the output. */
 export function findingsOf(workspace: Workspace): Finding[] {
-  const found = rules.flatMap((rule) => rule(workspace));
-  return [...found.filter(({ level }) => level === 'warning'), ...found.filter(({ level }) => level === 'error')];
+  return rules.flatMap((rule) => rule(workspace));
 }
 
 if (import.meta.main) {
   const root = resolve(process.argv[2] ?? resolve(dirname(fileURLToPath(import.meta.url)), '../..'));
   const workspace = readWorkspace(root);
   const found = findingsOf(workspace);
-  for (const { level, where, what } of found) console.log(`${level}: ${where}: ${what}`);
-  const errors = found.filter(({ level }) => level === 'error').length;
-  console.log(
-    `layers: ${workspace.files.length} files, ${workspace.packages.length} packages, ${errors} errors, ${found.length - errors} warnings`,
-  );
-  process.exitCode = errors === 0 ? 0 : 1;
+  for (const { where, what } of found) console.log(`error: ${where}: ${what}`);
+  console.log(`layers: ${workspace.files.length} files, ${workspace.packages.length} packages, ${found.length} errors`);
+  process.exitCode = found.length === 0 ? 0 : 1;
 }

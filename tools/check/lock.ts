@@ -38,7 +38,7 @@ export function checkLock(workspace: Workspace): Finding[] {
   if (missing.length === 0) return [];
   const names = missing.length > 1 ? `${missing[0]} and ${missing.length - 1} more` : missing[0];
   const what = `lacks ${names}, so that npm ci fails; run: node tools/check/lock.ts --complete`;
-  return [{ level: 'error', where: LOCK, what }];
+  return [{ where: LOCK, what }];
 }
 
 /** Returns entries for the optional packages that a lock file lacks, by path. */

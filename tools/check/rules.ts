@@ -18,7 +18,7 @@ import {
 
 export type Rule = (workspace: Workspace) => Finding[];
 
-const error = (where: string, what: string): Finding => ({ level: 'error', where, what });
+const error = (where: string, what: string): Finding => ({ where, what });
 
 /** Returns `@scope/name` or `name` of a bare specifier. */
 const packageNameOf = (specifier: string): string => specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/');
@@ -45,7 +45,7 @@ export const checkPackages: Rule = (workspace) => {
 export const checkRelativeImports: Rule = (workspace) =>
   typeScriptFiles(workspace, true).flatMap((file) => {
     const own = packageDirectoryOf(file.path);
-    return importsOf(file.text).flatMap(({ specifier, line }) => {
+    return importsOf(file).flatMap(({ specifier, line }) => {
       if (!specifier.startsWith('.')) return [];
       const target = normalize(join(dirname(file.path), specifier));
       const imported = packageDirectoryOf(target);
@@ -87,7 +87,7 @@ export const checkDeclaredImports: Rule = (workspace) => {
       ];
     };
 
-    return importsOf(file.text).flatMap(check);
+    return importsOf(file).flatMap(check);
   });
 };
 
@@ -123,7 +123,7 @@ export const checkTestDependencies: Rule = (workspace) =>
   });
 
 const usedNames = (files: readonly SourceFile[]): Set<string> =>
-  new Set(files.flatMap((file) => importsOf(file.text).map(({ specifier }) => packageNameOf(specifier))));
+  new Set(files.flatMap((file) => importsOf(file).map(({ specifier }) => packageNameOf(specifier))));
 
 /** Product code and manifests depend only on lower layers, and not on the other package group. */
 export const checkLayers: Rule = (workspace) => {
@@ -138,7 +138,7 @@ export const checkLayers: Rule = (workspace) => {
   const ofFile = (file: SourceFile): Finding[] => {
     const directory = packageDirectoryOf(file.path);
     if (directory === undefined || isTest(file.path)) return [];
-    return importsOf(file.text).flatMap(({ specifier, line }) =>
+    return importsOf(file).flatMap(({ specifier, line }) =>
       judge(directory, packageNameOf(specifier), `${file.path}:${line}`),
     );
   };
@@ -147,9 +147,9 @@ export const checkLayers: Rule = (workspace) => {
 
 /** Rejects a spread object literal, whose only effect is to keep the formatter from giving each field its own line. */
 export const checkSpreadLiterals: Rule = (workspace) =>
-  typeScriptFiles(workspace).flatMap(({ path, text }) =>
-    [...blankLiterals(text).matchAll(/\.\.\.\{/g)].map(({ index }) =>
-      error(`${path}:${lineOf(text, index)}`, 'spreads an object literal: write its fields'),
+  typeScriptFiles(workspace).flatMap((file) =>
+    [...blankLiterals(file).matchAll(/\.\.\.\{/g)].map(({ index }) =>
+      error(`${file.path}:${lineOf(file.text, index)}`, 'spreads an object literal: write its fields'),
     ),
   );
 
@@ -171,13 +171,13 @@ export const checkPurity: Rule = (workspace) =>
     .filter((file) => isPure(file.path))
     .flatMap((file) => {
       const { nodeModules = [] } = layers[packageDirectoryOf(file.path)!] ?? {};
-      const code = blankLiterals(file.text);
+      const code = blankLiterals(file);
       const used = IMPURE.flatMap(([pattern, name]) =>
         [...code.matchAll(pattern)].map((match) =>
           error(`${file.path}:${lineOf(file.text, match.index)}`, `pure code uses ${name}`),
         ),
       );
-      const imported = importsOf(file.text)
+      const imported = importsOf(file)
         .filter(
           ({ specifier }) =>
             specifier.startsWith('node:') && specifier !== 'node:buffer' && !nodeModules.includes(specifier),
@@ -200,14 +200,14 @@ const AMBIENT: readonly RegExp[] = [
 export const checkAmbientTime: Rule = (workspace) =>
   typeScriptFiles(workspace, true)
     .filter(({ path }) => /^packages\/(services\/[^/]+|shared\/http)\/src\//.test(path) && !isTest(path))
-    .flatMap(({ path, text }) => {
-      const code = blankLiterals(text);
+    .flatMap((file) => {
+      const code = blankLiterals(file);
       const used = AMBIENT.flatMap((pattern) => [...code.matchAll(pattern)]).map((match) => {
-        return { specifier: match[0], line: lineOf(text, match.index) };
+        return { specifier: match[0], line: lineOf(file.text, match.index) };
       });
-      return [...used, ...importsOf(text).filter(({ specifier }) => specifier.startsWith('node:timers'))].map(
+      return [...used, ...importsOf(file).filter(({ specifier }) => specifier.startsWith('node:timers'))].map(
         ({ specifier, line }) =>
-          error(`${path}:${line}`, `uses ${specifier}: take the clock and randomness from the options`),
+          error(`${file.path}:${line}`, `uses ${specifier}: take the clock and randomness from the options`),
       );
     });
 

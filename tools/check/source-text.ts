@@ -1,102 +1,61 @@
 /**
- * Scans TypeScript source as text: blanks comments and the contents of literals, and lists imports.
- *
- * Blanked characters become spaces, so that positions and lines don't change and rules can search the code with regular
- * expressions. This is not a parser; it expects formatted code.
+ * Lists the imports of a source file, and blanks its comments and literals. Blanked characters become spaces, so that
+ * positions and lines don't change and rules can search the code with regular expressions.
  */
+import { type ESTree, parseSync, Visitor } from 'rolldown/utils';
+import type { SourceFile } from './workspace.ts';
 
 export interface Import {
   readonly specifier: string;
   readonly line: number;
 }
 
-const REGEX_MAY_FOLLOW = /(?:^|[(,=:[!&|?{};+\-*%<>~^]|\b(?:return|typeof|case|in|of|throw|await|yield|default))\s*$/;
+interface Outline {
+  readonly comments: readonly ESTree.Span[];
+  /** The contents of strings, templates and regular expressions. */
+  readonly literals: readonly ESTree.Span[];
+  readonly imports: readonly Import[];
+}
 
-/**
- * Blanks comments and, unless `keepStrings` is set, the contents of string, template and regular expression literals.
- */
-export function blankLiterals(source: string, keepStrings = false): string {
-  const out: string[] = [];
-  const blank = (text: string): string => text.replace(/[^\n]/g, ' ');
-  const literal = (text: string): string => (keepStrings ? text : text[0] + blank(text.slice(1, -1)) + text.at(-1));
+const RESOLVERS = ['require', 'require.resolve', 'import.meta.resolve'];
+const outlines = new WeakMap<SourceFile, Outline>();
 
-  /** Depth of braces at which the `${` of each open template ends. */
-  const templates: number[] = [];
-  let depth = 0;
-  let at = 0;
-
-  const take = (end: number, shown: (text: string) => string): void => {
-    out.push(shown(source.slice(at, end)));
-    at = end;
+function parseOutline({ path, text }: SourceFile): Outline {
+  const { program, comments } = parseSync(path, text, { astType: 'ts' });
+  const literals: ESTree.Span[] = [];
+  const imports: Import[] = [];
+  const addLiteral = ({ start, end }: ESTree.Span): void => void literals.push({ start: start + 1, end: end - 1 });
+  const addImport = ({ source }: { source: ESTree.Argument | null | undefined }): void => {
+    if (source?.type === 'Literal') imports.push({ specifier: String(source.value), line: lineOf(text, source.start) });
   };
 
-  const templatePart = (): void => {
-    const end = templateEnd(source, at + 1);
-    if (source.startsWith('${', end - 2) && source[end - 1] === '{') templates.push(depth++);
-    take(end, literal);
-  };
-
-  while (at < source.length) {
-    const char = source[at] as string;
-    if (source.startsWith('//', at)) take(endOf(source, '\n', at, 0), blank);
-    else if (source.startsWith('/*', at)) take(endOf(source, '*/', at + 2, 2), blank);
-    else if (char === "'" || char === '"') take(quotedEnd(source, at + 1, char), literal);
-    else if (char === '`') templatePart();
-    else if (char === '}' && templates.at(-1) === depth - 1) {
-      depth = templates.pop() as number;
-      templatePart();
-    } else if (char === '/' && REGEX_MAY_FOLLOW.test(source.slice(Math.max(0, at - 40), at))) {
-      take(regexEnd(source, at + 1), literal);
-    } else {
-      if (char === '{') depth++;
-      else if (char === '}') depth--;
-      take(at + 1, (text) => text);
-    }
-  }
-
-  return out.join('');
+  new Visitor({
+    Literal: (node) => (typeof node.value === 'string' || 'regex' in node) && addLiteral(node),
+    TemplateElement: addLiteral,
+    ImportDeclaration: addImport,
+    ImportExpression: addImport,
+    ExportAllDeclaration: addImport,
+    ExportNamedDeclaration: addImport,
+    TSImportType: addImport,
+    CallExpression: ({ callee, arguments: [source] }) =>
+      RESOLVERS.includes(text.slice(callee.start, callee.end)) && addImport({ source }),
+  }).visit(program);
+  return { comments, literals, imports };
 }
 
-function endOf(source: string, mark: string, from: number, markLength: number): number {
-  const found = source.indexOf(mark, from);
-  return found < 0 ? source.length : found + markLength;
-}
+const outlineOf = (file: SourceFile): Outline => outlines.getOrInsertComputed(file, parseOutline);
 
-function quotedEnd(source: string, from: number, quote: string): number {
-  let at = from;
-  while (at < source.length && source[at] !== quote && source[at] !== '\n') at += source[at] === '\\' ? 2 : 1;
-  return Math.min(at + 1, source.length);
-}
-
-/** Returns the position after the closing backtick or after the next `${`. */
-function templateEnd(source: string, from: number): number {
-  let at = from;
-  while (at < source.length && source[at] !== '`' && !source.startsWith('${', at)) at += source[at] === '\\' ? 2 : 1;
-  return Math.min(source[at] === '$' ? at + 2 : at + 1, source.length);
-}
-
-function regexEnd(source: string, from: number): number {
-  let at = from;
-  let inClass = false;
-  while (at < source.length && source[at] !== '\n' && (inClass || source[at] !== '/')) {
-    if (source[at] === '[') inClass = true;
-    else if (source[at] === ']') inClass = false;
-    at += source[at] === '\\' ? 2 : 1;
-  }
-  return Math.min(at + 1, source.length);
+/** Blanks comments and, unless `keepStrings` is set, the contents of literals. */
+export function blankLiterals(file: SourceFile, keepStrings = false): string {
+  const { comments, literals } = outlineOf(file);
+  let code = '';
+  for (const { start, end } of [...comments, ...(keepStrings ? [] : literals)].sort((a, b) => a.start - b.start))
+    code += file.text.slice(code.length, start) + file.text.slice(start, end).replace(/[^\n]/g, ' ');
+  return code + file.text.slice(code.length);
 }
 
 /** Lists all static imports, dynamic imports and re-exports with a literal specifier. */
-export function importsOf(source: string): Import[] {
-  const code = blankLiterals(source);
-  const pattern =
-    /(?:\b(?:from|import)\s*|(?<!\.)\b(?:import|require|import\.meta\.resolve|require\.resolve)\s*\(\s*)(['"])\s*\1/g;
-  return [...code.matchAll(pattern)].map((match) => {
-    const end = match.index + match[0].length - 1;
-    const start = match.index + match[0].indexOf(match[1] as string) + 1;
-    return { specifier: source.slice(start, end), line: lineOf(source, match.index) };
-  });
-}
+export const importsOf = (file: SourceFile): readonly Import[] => outlineOf(file).imports;
 
 /** Returns the 1-based line of a position. */
 export function lineOf(source: string, position: number): number {

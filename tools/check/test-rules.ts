@@ -51,12 +51,13 @@ const EXEMPT =
 
 export function checkDeterministicTests(workspace: Workspace): Finding[] {
   const files = typeScriptFiles(workspace).filter(({ path }) => isTest(path) && !EXEMPT.test(path));
-  return files.flatMap(({ path, text }) => {
-    const code = blankLiterals(text, true);
+  return files.flatMap((file) => {
+    const { path, text } = file;
+    const code = blankLiterals(file, true);
     return PATTERNS.filter(({ inHelpers }) => inHelpers || path.endsWith('.test.ts')).flatMap(({ pattern, advice }) =>
       Array.from(
         code.matchAll(pattern),
-        ({ index }): Finding => ({ level: 'error', where: `${path}:${lineOf(text, index)}`, what: advice }),
+        ({ index }): Finding => ({ where: `${path}:${lineOf(text, index)}`, what: advice }),
       ),
     );
   });

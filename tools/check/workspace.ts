@@ -36,9 +36,7 @@ export interface Workspace {
   readonly files: readonly SourceFile[];
 }
 
-/** An error makes the check fail; a warning is only printed. */
 export interface Finding {
-  readonly level: 'error' | 'warning';
   readonly where: string;
   readonly what: string;
 }

@@ -5,5 +5,5 @@ import type { Finding, Workspace } from './workspace.ts';
 export function checkWrapping(workspace: Workspace): Finding[] {
   return workspace.files
     .filter(({ path, text }) => wrapFile(path, text) !== text)
-    .map(({ path }) => ({ level: 'error', where: path, what: 'has prose beyond 120 columns: run `npm run format`' }));
+    .map(({ path }) => ({ where: path, what: 'has prose beyond 120 columns: run `npm run format`' }));
 }

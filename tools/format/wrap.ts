@@ -21,8 +21,9 @@ export function wrapFile(path: string, text: string): string {
   if (/\.(go|proto)$/.test(path)) return wrapLineComments(text, '//');
   if (!/\.(tsx?|[cm]?js|java)$/.test(path)) return text;
 
-  const wrapped = wrapLineComments(text, '//', blankLiterals(text, true));
-  const code = blankLiterals(wrapped, true);
+  const codeOf = (text: string): string => (path.endsWith('.java') ? '' : blankLiterals({ path, text }, true));
+  const wrapped = wrapLineComments(text, '//', codeOf(text));
+  const code = codeOf(wrapped);
   return wrapped.replace(DOCSTRING, (comment, indentation: string, body: string, position: number) =>
     NEEDS_WRAPPING.test(comment) && isComment(code, position, comment) ? wrapDocstring(indentation, body) : comment,
   );
