@@ -62,7 +62,7 @@ for (const seed of seeds(2))
     const committed = range(0, 3).map((partition): LogPosition => ({ topic: 't', partition, offset: 0 }));
     const runs: SinkRun[] = [];
     let [dropCount, errorCount] = [random.int(3), 0];
-    // Without a catalog server, a commit that arrives after a drop breaks the table; see known-issues.md.
+    // Without a catalog server, a commit that arrives after a drop breaks the table; see iceberg-sink.md.
     const drop = (): void => {
       late.length = 0;
       lake.drop();
