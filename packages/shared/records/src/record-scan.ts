@@ -65,6 +65,7 @@ function skipHeaders(bytes: Uint8Array, position: number, end: number, count: nu
  * Returns true if `[from, end)` consists of exactly `count` valid records with consecutive offset deltas. Their minimum
  * and maximum timestamps are stored in `result`.
  */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: it runs for every record, so its steps are inlined
 export function scanRecords(
   bytes: Uint8Array,
   from: number,

@@ -70,6 +70,7 @@ function isPlain(value: unknown, sorts: boolean, depth: number): boolean {
 const CONVERT = 'convert it yourself, or use json({ convert: true })';
 
 function stringify(value: unknown, converts: boolean, sorts: boolean): string {
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: it runs for every value, with a case for each type
   return JSON.stringify(value, function (this: Readonly<Record<string, unknown>>, name, part: unknown) {
     const given = this[name];
     const refuse = (advice: string): never => {

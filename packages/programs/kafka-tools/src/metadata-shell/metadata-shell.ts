@@ -69,6 +69,7 @@ export class MetadataShell {
     this.#stdout.write(`${line}\n`);
   }
 
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: it has a case for each command
   #call(command: string, words: readonly string[]): void {
     const paths = words.filter((word) => word !== '');
     const depth = DEPTHS[command];

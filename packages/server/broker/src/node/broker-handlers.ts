@@ -104,6 +104,7 @@ interface BrokerHandlerDependencies extends BrokerOptions, CoordinatorDependenci
   readonly apis: ServedApis;
 }
 
+// biome-ignore lint/complexity/noExcessiveLinesPerFunction: it is a list with one entry for each API
 export function brokerHandlers(deps: BrokerHandlerDependencies): AnyApiHandler[] {
   const { clusterId, config, metadata, purgatory, sessions, logs, controller, autoTopicCreation, clock } = deps;
   const { quotas, clientMetrics, replication } = deps;
