@@ -5,4 +5,7 @@
 import { suite } from 'node:test';
 import { pathToFileURL } from 'node:url';
 
+// Once the event loop is empty, node:test ends the run with the current suite.
+const keepAlive = setInterval(() => {}, 60_000);
 for (const file of process.argv.slice(2)) await suite(file, () => import(pathToFileURL(file).href));
+clearInterval(keepAlive);

@@ -60,6 +60,11 @@ test('the hooks of a file apply only to its own tests, and have ended before the
   assert.match((await run(t, [first, second])).printed, /^✔ suite .* 2 passed\n/);
 });
 
+test('all files run although their tests wait for timers that do not keep the process alive', async (t) => {
+  const waiting = "test('a', () => new Promise((resolve) => setTimeout(resolve, 50).unref()));";
+  assert.match((await run(t, [waiting, waiting, waiting])).printed, /^✔ suite .* 3 passed\n/);
+});
+
 for (const [what, body] of Object.entries({
   'cannot be loaded': "await import('./missing.ts');",
   'exits with code 0 during a test': "test('a', () => process.exit(0));",
