@@ -141,7 +141,7 @@ async function readListenerKeys(
     const signer = parseSigner(secretText(secret, source.key), secretText(secret, source.certificate));
     if (signer === undefined)
       throw new InvalidResourceError(
-        `The listener ${name} needs the Secret ${source.secretName}, with a key as ${source.key} and its certificate as ${source.certificate}.`,
+        `The listener ${name} needs the Secret ${source.secretName}, with a key as ${source.key} and its certificate as ${source.certificate}. If both exist, check that they match.`,
         'MissingSecret',
       );
     keys.set(name, { key: signer.key, chain: signer.pem });
