@@ -46,7 +46,7 @@ function assertThrottled(responses: readonly TimedResponse[]): void {
   );
   assertFasterThan(100, responses[3]!.tookMs, 'the throttled response');
   // The client may receive the response late, so the throttle time is compared with the duration of both requests.
-  const waitedMs = responses[3]!.tookMs + responses[4]!.tookMs;
+  const waitedMs = responses[4]!.startMs + responses[4]!.tookMs - responses[3]!.startMs;
   assert.ok(waitedMs >= throttleMs - 5, `throttled for ${throttleMs} ms, waited ${waitedMs}`);
 }
 
