@@ -37,5 +37,7 @@ jobs:
           node-version: 26
       - run: npm ci
       - run: npm test
+      - if: runner.os == 'macOS'
+        run: npm run test:system -- packages/
       - if: failure()
         uses: ./.github/actions/test-logs

@@ -1,4 +1,6 @@
-/** Records how JVM Kafka responds to the script of `admin.test.ts`, and checks that the recording is up to date. */
+/**
+ * Records how JVM Kafka responds to the script of `admin.system.test.ts`, and checks that the recording is up to date.
+ */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';

@@ -1,4 +1,4 @@
-/** The files that only Skarab has. `unknown-formats.test.ts` has their newer versions. */
+/** The files that only Skarab has. `unknown-formats.system.test.ts` has their newer versions. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MemoryStorage } from '@skarab/storage';

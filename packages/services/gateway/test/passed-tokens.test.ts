@@ -1,6 +1,6 @@
 /**
- * A gateway that passes the tokens of its callers on to Kafka. The tokens have no signature; test/admission.test.ts
- * of @skarab/http checks those.
+ * A gateway that passes the tokens of its callers on to Kafka. The tokens have no signature;
+ * test/admission.system.test.ts of @skarab/http checks those.
  */
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';

@@ -1,8 +1,8 @@
 /**
  * A script sends requests to a broker, and its transcript contains the results.
  *
- * The transcripts in testdata/ are those of JVM Kafka. `api.jvm.test.ts` checks them against it (`--record`
- * rewrites them), and `api.test.ts` compares Skarab with them. Where Skarab differs on purpose, the script contains the
+ * The transcripts in testdata/ are those of JVM Kafka. `api.jvm.test.ts` checks them against it (`--record` rewrites
+ * them), and `api.system.test.ts` compares Skarab with them. Where Skarab differs on purpose, the script contains the
  * reason and Skarab's result.
  */
 import assert from 'node:assert/strict';
