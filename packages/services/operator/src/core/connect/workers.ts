@@ -109,7 +109,7 @@ export const usesConnectorResources = (connect: KubeObject): boolean => isAnnota
 /** @throws the errors of `buildSecurityConfig`. */
 export function connectWorkload(resource: ConnectResource, secrets: Secrets): Workload {
   const spec = resource.spec!;
-  const warnings: string[] = [];
+  const warnings: Notice[] = [];
   const usesFiles = hasFileConnectors(spec.build);
   const worker = withConnectorAccess(workerProperties(spec, spec, secrets, warnings), spec.template?.connectContainer);
   const files = {
