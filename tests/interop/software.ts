@@ -10,6 +10,7 @@ export const SOFTWARE = [
   'debezium',
   'debian',
   'duckdb',
+  'ducktape',
   'fish',
   'gcs',
   'go',
