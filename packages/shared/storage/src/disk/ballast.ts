@@ -3,7 +3,8 @@
  *
  * Suppose that another program fills the disk, and the next write to `/data/orders-0/0.log` fails with ENOSPC. The
  * writer then shortens `/data/.skarab_ballast` and retries. It releases little more than it needs, because that program
- * would take the rest. The file is the only state, so this works in every thread, and at a start after a crash.
+ * would take the rest. For the same reason, the retry is always synchronous. The file is the only state, so this works
+ * in every thread, and at a start after a crash.
  *
  * A failed sync is never retried, because the operating system may have dropped the data.
  */
@@ -14,6 +15,7 @@ import { dirname } from 'node:path';
 import { isOutOfSpace } from './storage-errors.ts';
 
 const FIRST_RELEASE_BYTES = 8 * 1024;
+const SMALL_RELEASE_BYTES = 32 * 1024;
 const PIECE_BYTES = 256 * 1024;
 /** The ballast shrinks only above this multiple of its target, so that it is not rewritten all the time. */
 const MAX_EXCESS = 1.25;
@@ -58,22 +60,14 @@ export function withBallast<Result>(path: string, change: () => Result): Result 
   }
 }
 
-/** Same as `withBallast` for an asynchronous change. */
-export async function withBallastAsync<Result>(path: string, change: () => Promise<Result>): Promise<Result> {
-  for (let bytes = FIRST_RELEASE_BYTES; ; bytes *= 2) {
-    try {
-      return await change();
-    } catch (error) {
-      if (!isOutOfSpace(error) || !release(path, bytes)) throw error;
-    }
-  }
-}
-
-/** Returns false if neither the directory of `path` nor its parent has any ballast left. */
+/**
+ * Returns false if neither the directory of `path` nor its parent has enough ballast. Large writes fail before it is
+ * used up, so that the node can start again.
+ */
 function release(path: string, bytes: number): boolean {
   for (const directory of [dirname(path), dirname(dirname(path))]) {
     const size = ballastBytes(directory);
-    if (size === 0) continue;
+    if (size === 0 || bytes > Math.max(SMALL_RELEASE_BYTES, size / 4)) continue;
     truncateSync(pathIn(directory), Math.max(0, size - bytes));
     return true;
   }

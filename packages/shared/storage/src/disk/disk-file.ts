@@ -26,10 +26,10 @@ import {
 import { promisify } from 'node:util';
 import { type FileRegion, realTimers, StorageError } from '@skarab/base';
 import type { StorageFile } from '../ports.ts';
-import { withBallast, withBallastAsync } from './ballast.ts';
+import { withBallast } from './ballast.ts';
 import type { DescriptorCache, DescriptorOwner } from './descriptor-cache.ts';
 import { fileModeOf } from './file-modes.ts';
-import { isMissing, onDisk, toStorageError } from './storage-errors.ts';
+import { isMissing, isOutOfSpace, onDisk, toStorageError } from './storage-errors.ts';
 import type { WriteStalls } from './write-stalls.ts';
 
 /** The maximum number of buffers that every platform accepts in one gathered write (`writev`). */
@@ -89,11 +89,13 @@ export class DiskFile implements StorageFile, DescriptorOwner {
       let at = position;
       for (const part of gathered(chunks)) {
         const startMs = realTimers.monotonicNow();
-        at += await withBallastAsync(this.#path, () => writeGatheredAsync(this.#fd, part, at));
+        at += await writeGatheredAsync(this.#fd, part, at);
         this.#stalls.onWritten(startMs, realTimers.monotonicNow(), true);
       }
     } catch (cause) {
-      throw toStorageError('write to', this.#path, cause);
+      if (!isOutOfSpace(cause)) throw toStorageError('write to', this.#path, cause);
+      // Only a synchronous write uses the ballast.
+      this.write(chunks, position);
     } finally {
       this.release();
     }

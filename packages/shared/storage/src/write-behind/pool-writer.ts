@@ -8,13 +8,12 @@
 import { close, ftruncate, constants as modes, rename, unlink, utimes } from 'node:fs';
 import { promisify } from 'node:util';
 import { ConcurrencyLimit } from '@skarab/base';
-import { withBallastAsync } from '../disk/ballast.ts';
 import { openDescriptor, writeGatheredAsync } from '../disk/disk-file.ts';
 import type { DiskStorage } from '../disk/disk-storage.ts';
 import { fileModeOf } from '../disk/file-modes.ts';
-import { isMissing, toStorageError } from '../disk/storage-errors.ts';
+import { isMissing, isOutOfSpace, toStorageError } from '../disk/storage-errors.ts';
 import { topEntryOf } from '../paths.ts';
-import type { Change, ChangeWriter } from './change.ts';
+import { type Change, ChangeApplier, type ChangeWriter } from './change.ts';
 
 /** How many top-level entries are changed at a time. Each holds a descriptor. */
 const MAX_ENTRIES = 16;
@@ -58,12 +57,20 @@ export class PoolWriter implements ChangeWriter {
   async #applyInOrder(changes: readonly Change[]): Promise<void> {
     for (const change of changes) {
       try {
-        await withBallastAsync(change.path, () => this.#apply(change));
+        await this.#apply(change);
       } catch (cause) {
-        if (change.kind !== 'delete' || !isMissing(cause))
+        if (isOutOfSpace(cause)) this.#applyNow(change);
+        else if (change.kind !== 'delete' || !isMissing(cause))
           throw toStorageError(ACTIONS[change.kind], change.path, cause);
       }
     }
+  }
+
+  /** Only a synchronous change uses the ballast. */
+  #applyNow(change: Change): void {
+    const applier = new ChangeApplier(this.#disk);
+    applier.apply(change);
+    applier.apply({ kind: 'close', path: change.path });
   }
 
   async #apply(change: Change): Promise<unknown> {
