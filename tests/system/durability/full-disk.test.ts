@@ -10,8 +10,8 @@ import { buildBatch } from '@skarab/records';
 import { ProcessCluster } from '../../harness/cluster/process-cluster.ts';
 import { until } from '../../harness/eventually.ts';
 import { runProgram } from '../../harness/kafka-jvm/jvm.ts';
-import { connectTo, skarab } from '../../harness/raw-client/brokers.ts';
-import { smallDisk } from './limits.ts';
+import { connectTo, scratchDirectory, skarab } from '../../harness/raw-client/brokers.ts';
+import { smallDisk, wrapped } from './limits.ts';
 import { readPartition } from './verify.ts';
 
 const ORDERS = { topic: 'orders', partition: 0 };
@@ -152,4 +152,16 @@ test('three nodes fill their disks, and return to a full ISR once records are de
   await scene.untilAccepted();
   await until(async () => (await scene.isrLength()) === 3, 'a full ISR');
   assert.ok(cluster.nodes.every(({ isRunning }) => isRunning));
+});
+
+test('a node runs although its output goes to a full disk', async (t) => {
+  const distribution = wrapped(skarab, await scratchDirectory(t), '[[ $0 == *storage.sh ]] || exec >/dev/full 2>&1');
+  await using cluster = await ProcessCluster.prepare({ nodes: [{ id: 1, roles: 'broker,controller', distribution }] });
+  const node = cluster.node(1);
+  node.launch();
+
+  await until(() => !node.isRunning || connectTo(t, node.port!).catch(() => false), 'the start');
+  assert.ok(node.isRunning);
+  await using admin = new Kafka({ bootstrapServers: cluster.bootstrapServers }).admin();
+  await admin.createTopics({ name: 'orders' });
 });

@@ -11,3 +11,10 @@ export function reportFault(error: unknown, output: Output): void {
   const tail = place === undefined ? '' : `\n  ${place}`;
   output.write(`Unexpected error, exiting: ${errorText(error)}${tail}\n`);
 }
+
+/**
+ * Listens for the errors of standard output. Lines are dropped until the disk has room; any other error is uncaught.
+ */
+export function ignoreFullDisk(error: NodeJS.ErrnoException): void {
+  if (error.code !== 'ENOSPC' && error.code !== 'EDQUOT') throw error;
+}

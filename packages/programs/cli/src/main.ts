@@ -14,7 +14,7 @@ import { makeBlocking } from './blocking-output.ts';
 import { loadCommands } from './commands/load-commands.ts';
 import { enablePrivateCompileCache } from './compile-cache.ts';
 import { endRequest } from './end-request.ts';
-import { reportFault } from './fault-handler.ts';
+import { ignoreFullDisk, reportFault } from './fault-handler.ts';
 import { HOST_NODE_COMMAND } from './host/messages.ts';
 import { splitLines } from './input-lines.ts';
 import { loadStartNode } from './node/load-on-demand.ts';
@@ -113,8 +113,11 @@ const isService = SERVICES.includes(name ?? '') || isConnectScript(name);
 // may also get SIGHUP from log rotation while it is still starting.
 if (isService) process.on('SIGHUP', () => {});
 const isServer = isService || name === 'dev';
-// A server must keep serving while the reader of its log is slow.
-if (!isServer) for (const stream of [process.stdout, process.stderr]) makeBlocking(stream);
+// A server must keep serving while the reader of its log is slow, or the disk of its log is full.
+for (const stream of [process.stdout, process.stderr]) {
+  if (isServer) stream.on('error', ignoreFullDisk);
+  else makeBlocking(stream);
+}
 const endRequested = endRequest(isServer);
 const program = await chooseProgram(name);
 process.exitCode = await program({
