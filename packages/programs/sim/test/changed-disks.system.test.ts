@@ -424,12 +424,16 @@ test('leaves nothing to clean up after a rollback of idle metadata', async (t) =
   );
 });
 
-test('keeps the longer retention after a rollback of the metadata, also after a restart', async (t) => {
+test('keeps the longer retention after a rollback of the metadata, until it is changed', async (t) => {
   const cluster = await filledCluster(t, 2, {}, 1);
   const { simulation, admin, run, restart } = cluster;
   await rollBack(cluster, () => run(admin.configureBrokers({ 'log.retention.ms': '-1' })));
   await restart(simulation.node(2), () => {});
-  assert.equal(simulation.node(2).kafka!.broker!.replicas.get(TOPIC, 0)!.log.config.retentionMs, -1);
+  const retentionMs = (): number => simulation.node(2).kafka!.broker!.replicas.get(TOPIC, 0)!.log.config.retentionMs;
+  assert.equal(retentionMs(), -1);
+
+  await run(admin.configureTopic(TOPIC, { 'retention.ms': '1000' }));
+  await simulation.until('the new retention applies', () => retentionMs() === 1000, RECOVERY_MS);
 });
 
 test('uses no leader epoch twice after a rollback of the metadata', async (t) => {

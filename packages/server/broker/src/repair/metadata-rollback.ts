@@ -2,18 +2,12 @@
  * The metadata that a node had before the controllers were restored from an older backup.
  *
  * Suppose that a topic's retention was raised from a day to a year after that backup. The restored configuration would
- * delete its records at once. So the longer retention applies until an operator discards the old metadata. If the
+ * delete its records at once. So the longer retention applies until an operator changes it, or discards the old metadata. If the
  * rollback has changed nothing that a user had set, the old metadata is discarded at once.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { silentLogger } from '@skarab/base';
-import {
-  type BrokerConfig,
-  ConfigResourceType,
-  type DynamicBrokerConfig,
-  resolveTopicConfig,
-  type TopicConfig,
-} from '@skarab/config';
+import { listed, silentLogger } from '@skarab/base';
+import { ConfigResourceType, type DynamicBrokerConfig, resolveTopicConfig, type TopicConfig } from '@skarab/config';
 import { type MetadataImage, readStoredImage } from '@skarab/metadata';
 import type { QuarantineReport } from '@skarab/protocol/repair';
 import { CLUSTER_METADATA_TOPIC, raftLogDirectory, replacedLogDirectory } from '@skarab/raft';
@@ -21,30 +15,34 @@ import type { Storage } from '@skarab/storage';
 import { applyBrokerConfigs } from '../metadata/dynamic-config-publisher.ts';
 import type { NodeEnvironment } from '../node/node-environment.ts';
 
-interface Former {
-  readonly image: MetadataImage;
-  readonly defaults: BrokerConfig;
+type TopicConfigs = (topic: string) => TopicConfig | undefined;
+
+interface Rollback {
+  readonly before: TopicConfigs;
+  /** The configurations when this node started. */
+  readonly after: TopicConfigs;
   readonly report: QuarantineReport;
 }
 
 const MAX_NAMED = 10;
+const RETENTION = ['delete', 'compact', 'retentionMs', 'retentionBytes'] as const;
 
 export class MetadataRollback {
   readonly #storage: Storage;
-  #former: Former | undefined;
+  #rollback: Rollback | undefined;
 
   /**
-   * Compares the log that was set aside, if there is one, with the current metadata. `former` is a configuration
+   * Compares the log that was set aside, if there is one, with the current metadata. `scratch` is a configuration
    * without dynamic values.
    *
    * @throws StorageError
    */
   static async load(
     { storage, logger }: NodeEnvironment,
-    former: DynamicBrokerConfig,
+    scratch: DynamicBrokerConfig,
     current: MetadataImage,
   ): Promise<MetadataRollback | undefined> {
-    const { metadataLogDir, nodeId } = former.current;
+    const { metadataLogDir } = scratch.current;
     const path = replacedLogDirectory(raftLogDirectory(metadataLogDir), 'rolled-back');
     const status = storage.status(path);
     if (status === null) return undefined;
@@ -53,32 +51,33 @@ export class MetadataRollback {
     const changes = findChanges(image, current);
     if (changes.length === 0) return void (await storage.remove(path));
 
-    const more = changes.length > MAX_NAMED ? [`${changes.length - MAX_NAMED} more`] : [];
-    const reason = `the controllers have lost changes of ${[...changes.slice(0, MAX_NAMED), ...more].join(', ')}`;
+    const reason = `the controllers have lost changes of ${listed(changes, ', ', MAX_NAMED)}`;
     logger.error({ path, reason }, 'the metadata was rolled back. Repeat the lost changes, then run skarab repair');
-    for (const name of ['', String(nodeId)]) applyBrokerConfigs(former, image, name, silentLogger);
     const bytes = storage.list(path).reduce((sum, { name }) => sum + storage.status(`${path}/${name}`)!.size, 0);
     const report = { topic: CLUSTER_METADATA_TOPIC, partition: 0, path, bytes, sinceMs: status.modifiedMs, reason };
-    return new MetadataRollback(storage, { image, defaults: former.current, report });
+    return new MetadataRollback(storage, {
+      before: topicConfigsOf(image, scratch),
+      after: topicConfigsOf(current, scratch),
+      report,
+    });
   }
 
-  private constructor(storage: Storage, former: Former) {
+  private constructor(storage: Storage, rollback: Rollback) {
     this.#storage = storage;
-    this.#former = former;
+    this.#rollback = rollback;
   }
 
   /** Undefined once the old metadata is discarded. */
   get report(): QuarantineReport | undefined {
-    return this.#former?.report;
+    return this.#rollback?.report;
   }
 
   /** Returns a configuration that deletes only what both the current and the former one would delete. */
   withLongerRetention(topic: string, config: TopicConfig): TopicConfig {
-    if (this.#former?.image.topics.byName.has(topic) !== true) return config;
-    const former = resolveTopicConfig(
-      this.#former.image.configs.get(ConfigResourceType.TOPIC, topic),
-      this.#former.defaults,
-    );
+    const former = this.#rollback?.before(topic);
+    const restored = this.#rollback?.after(topic);
+    if (former === undefined || RETENTION.some((name) => config[name] !== restored?.[name])) return config;
+
     const longer = (a: number, b: number): number => (a < 0 || b < 0 ? -1 : Math.max(a, b));
     return {
       ...config,
@@ -91,9 +90,18 @@ export class MetadataRollback {
 
   /** @throws StorageError */
   async discard(): Promise<void> {
-    if (this.#former !== undefined) await this.#storage.remove(this.#former.report.path);
-    this.#former = undefined;
+    if (this.#rollback !== undefined) await this.#storage.remove(this.#rollback.report.path);
+    this.#rollback = undefined;
   }
+}
+
+function topicConfigsOf(image: MetadataImage, scratch: DynamicBrokerConfig): TopicConfigs {
+  for (const name of ['', String(scratch.current.nodeId)]) applyBrokerConfigs(scratch, image, name, silentLogger);
+  const defaults = scratch.current;
+  return (topic) =>
+    image.topics.byName.has(topic)
+      ? resolveTopicConfig(image.configs.get(ConfigResourceType.TOPIC, topic), defaults)
+      : undefined;
 }
 
 /** Names what users had set in `former`, and what differs in `current`. */
