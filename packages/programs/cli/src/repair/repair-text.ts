@@ -29,7 +29,7 @@ function leaderlessLines(partition: SurveyedPartition): string[] {
   const advice =
     safeLeader === null
       ? `Bring back the brokers, disks or files${otherwise}.`
-      : `No other replica has a committed record that broker ${safeLeader} lacks. Elect it with --elect.`;
+      : `Broker ${safeLeader} has all committed records, unless a power loss took them. Elect it with --elect.`;
   return [
     `${partitionName(partition)} has no leader.`,
     ...replicas.map((replica) => `  ${describeReplica(replica)}.`),
@@ -73,7 +73,8 @@ function describeLog(log: ReplicaReport): string {
 export function electionLine(election: Election, isDryRun: boolean): string {
   const { leader, mayLoseRecords, error } = election;
   if (leader === undefined || error !== undefined) return `${partitionName(election)}: not elected, because ${error}.`;
-  const loss = mayLoseRecords ? ' The records that it lacks are given up.' : '';
+  const effect = leader.endOffset === 0 ? 'starts empty at offset 0' : 'loses the records that this replica lacks';
+  const loss = mayLoseRecords ? ` The partition ${effect}.` : '';
   return `${partitionName(election)}: ${isDryRun ? 'would elect' : 'elected'} broker ${leader.brokerId}, whose replica ${describeLog(leader)}.${loss}`;
 }
 

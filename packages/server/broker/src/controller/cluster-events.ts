@@ -14,12 +14,14 @@ import {
   type BrokerRegistration,
   type ControllerApi,
   LeaderRecoveryState,
+  LOST_DIRECTORY,
   type LoaderManifest,
   type MetadataDelta,
   type MetadataImage,
   type MetadataPublisher,
   NO_LEADER,
   type PartitionRegistration,
+  replicaDirectory,
 } from '@skarab/metadata';
 
 interface ClusterEventsOptions {
@@ -37,6 +39,8 @@ class PartitionChanges {
   readonly unclean: string[] = [];
   /** Partitions whose last known leader has become the leader again, although it did not shut down cleanly. */
   readonly resumed: string[] = [];
+  /** Partitions whose last leader had reported its replica as lost. */
+  readonly repaired: string[] = [];
   readonly moved: string[] = [];
   readonly shrunk: string[] = [];
   readonly expanded: string[] = [];
@@ -54,7 +58,13 @@ class PartitionChanges {
     if (joined.length > 0) this.expanded.push(`${name}: with ${joined.join(', ')}`);
   }
 
-  #listFor({ isr, elr, lastKnownElr }: PartitionRegistration, after: PartitionRegistration): string[] {
+  #listFor(before: PartitionRegistration, after: PartitionRegistration): string[] {
+    const { isr, elr, lastKnownElr } = before;
+    if (
+      before.leader === NO_LEADER &&
+      [...isr, ...lastKnownElr].some((id) => replicaDirectory(before, id) === LOST_DIRECTORY)
+    )
+      return this.repaired;
     // The state RECOVERING alone does not prove that this election was unclean. The state may be left from an earlier
     // election, because it lasts until the next ISR change.
     const isRecovering = after.leaderRecoveryState === LeaderRecoveryState.RECOVERING;
@@ -70,7 +80,7 @@ class PartitionChanges {
     report(
       'warn',
       [...this.lost],
-      'partitions have no leader: clients can neither read nor write them until one of their replicas returns',
+      'partitions have no leader: clients can neither read nor write them until an in-sync replica returns; see skarab repair',
     );
     report(
       'warn',
@@ -82,6 +92,7 @@ class PartitionChanges {
       this.resumed,
       'the last leaders are back after an unclean stop: if their machine failed too, the latest records may be lost',
     );
+    report('warn', this.repaired, 'partitions have a leader again after their last leader had lost files');
     report('info', this.moved, 'leaders changed');
     report('info', this.shrunk, 'replicas fell out of sync');
     report('info', this.expanded, 'replicas are in sync again');

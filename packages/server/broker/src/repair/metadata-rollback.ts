@@ -2,8 +2,8 @@
  * The metadata that a node had before the controllers were restored from an older backup.
  *
  * Suppose that a topic's retention was raised from a day to a year after that backup. The restored configuration would
- * delete its records at once. So the longer retention applies until an operator changes it, or discards the old metadata. If the
- * rollback has changed nothing that a user had set, the old metadata is discarded at once.
+ * delete its records at once. So the longer retention applies until an operator changes it, or discards the old
+ * metadata. If the rollback has changed nothing that a user had set, the old metadata is discarded at once.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { listed, silentLogger } from '@skarab/base';

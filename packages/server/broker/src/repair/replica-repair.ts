@@ -45,7 +45,7 @@ interface ReplicaRepairOptions {
 const RETRY_MS = 1000;
 const WAITING =
   'a partition stays offline because its last leader is damaged, and no other replica is known to be complete. ' +
-  'Start the other replicas, or restore the files and restart this node. To see the options, run skarab repair';
+  'Run skarab repair to see what is missing, or to accept the loss';
 
 export class ReplicaRepair {
   readonly #options: ReplicaRepairOptions;
