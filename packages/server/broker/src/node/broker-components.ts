@@ -69,6 +69,7 @@ async function withReplicas(options: BrokerOptions, loaded: BrokerLogs): Promise
     interNodeChannels,
     tls: options.tls,
     remote: tiering?.manager,
+    onReplicasChanged: () => tiering?.onMetadataChanged(),
     frameMemory: framePool,
     clock,
     logger,

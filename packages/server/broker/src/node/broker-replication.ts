@@ -33,6 +33,8 @@ interface BrokerReplicationOptions {
   readonly logs: LogManager;
   readonly topicConfig: (topic: string) => TopicConfig;
   readonly damaged: readonly DamagedReplica[];
+  /** Called when repaired replicas have come online. */
+  readonly onReplicasChanged: () => void;
   readonly controller: ControllerApi;
   readonly requests: BrokerRequests;
   readonly lifecycle: BrokerLifecycle;

@@ -38,6 +38,8 @@ interface ReplicaRepairOptions {
   readonly reportAsLost: (replica: LocalReplica) => void;
   /** Called when a replica has a log again that it may use. */
   readonly onRepaired: (replica: LocalReplica) => void;
+  /** Called after repairs that no change of the metadata accompanies. */
+  readonly onReplicasChanged: () => void;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -218,9 +220,11 @@ export class ReplicaRepair {
   }
 
   async #forEachCurrent(replicas: readonly DamagedReplica[], action: (replica: DamagedReplica) => void): Promise<void> {
+    const count = this.#damaged.size;
     await mapSliced(this.#options.clock, replicas, (replica) => {
       if (this.#state !== 'stopped' && this.#damaged.get(partitionKeyOf(replica)) === replica) action(replica);
     });
+    if (this.#damaged.size < count && this.#state !== 'stopped') this.#options.onReplicasChanged();
   }
 
   #livePeersOf({ registration }: LocalReplica): number[] {

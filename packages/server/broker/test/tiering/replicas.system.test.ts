@@ -47,6 +47,28 @@ test('moves only the local part in a reassignment, with the epochs and producers
   assert.deepEqual(await tiered.consume(), valuesUpTo(23));
 });
 
+test('starts a follower from remote storage after it has lost its log, although the metadata does not change', async (t) => {
+  const tiered = await TieredCluster.start(t, {
+    brokers: 2,
+    replicas: [[1, 2]],
+    configs: { 'local.retention.bytes': '1100' },
+  });
+  await tiered.produce(18);
+  await tiered.untilRemote(10);
+  const [follower, { directory }] = [tiered.cluster.broker(2), tiered.log(2)];
+  await tiered.run(follower.stop());
+  follower.storage.delete(directory);
+
+  // Delay the repair until the other replicas of this broker are back in their ISRs.
+  const leader = tiered.cluster.broker(1).server.replicas.get(TOPIC, 0)!;
+  const unavailable = t.mock.method(leader, 'checkLeaderEpoch', () => ErrorCode.KAFKA_STORAGE_ERROR);
+  await tiered.run(follower.start());
+  await tiered.simulation.pass(3000);
+  unavailable.mock.restore();
+  await tiered.until(() => leader.leadership!.isr.includes(2), 20_000);
+  assert.equal(tiered.log(2).logEndOffset, 18);
+});
+
 test('lets a new follower abort a transaction that began in remote storage', async (t) => {
   const configs = { 'local.retention.bytes': '1100' };
   const tiered = await TieredCluster.start(t, { brokers: 2, replicas: [[1]], configs });
