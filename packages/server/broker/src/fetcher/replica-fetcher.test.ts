@@ -295,6 +295,18 @@ test("truncates to the end of a leader's log that is shorter", () => {
   assert.deepEqual(scene.follower.values(), ['<a>', '<b>']);
 });
 
+test('truncates the epochs that a rollback of the metadata has lost, although the leader is further ahead', () => {
+  const follower = new Replica(2, 1);
+  const records = [{ key: null, value: Buffer.from('<lost>'), timestamp: 1 }];
+  follower.log.appendAsLeader(buildBatch({ records }), { leaderEpoch: 7, origin: 'client' });
+  follower.flush();
+  const scene = new Scene(follower);
+  scene.leader.write('<a>', '<b>');
+  scene.fetcher.onLeaderBounds(scene.round()[0]!, { startOffset: 0, endOffset: 2 }, scene.nowMs);
+  scene.round();
+  assert.deepEqual(follower.values(), ['<a>', '<b>']);
+});
+
 test('appends a batch that begins before the fetch offset', () => {
   const scene = new Scene();
   const values = ['<a>', '<b>', '<c>'].map((value) => ({
