@@ -18,6 +18,9 @@ def scale_timeouts():
 
     ducktape.utils.util.wait_until = wait_until
 
+    from kafkatest.services.trogdor.trogdor import TrogdorService
+    TrogdorService.REQUEST_TIMEOUT *= factor
+
 
 def replace_ssh_tunnel():
     """A producer sends its metrics to the driver through a reverse tunnel."""

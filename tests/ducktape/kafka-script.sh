@@ -12,7 +12,7 @@ run_class() { # CLASS ARGUMENT…
   export CLASSPATH=
   case $1 in
     *.MiniKdc) CLASSPATH="$SOFTWARE/minikdc/main/*:$SOFTWARE/minikdc/server/*" ;;
-    *.trogdor.*) CLASSPATH="$SOFTWARE/trogdor/*" ;;
+    *.trogdor.*) CLASSPATH="$SOFTWARE/trogdor/*" version=4.3.1 ;;
     kafka.tools.DumpLogSegments) set -- org.apache.kafka.tools.DumpLogSegments "${@:2}" ;;
     *.JmxTool) is_skarab && [[ $* = *kafka.server:* ]] && exec /opt/skarab/node_modules/.bin/node /opt/suite/byte-rates.ts "$@" ;;
   esac

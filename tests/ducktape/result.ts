@@ -34,8 +34,8 @@ export function findFailure(directory: string): string | undefined {
     if (line) return `${log}: ${line[0].slice(0, 300)}`;
   }
 
-  const file = join(directory, 'latest/report.json');
-  const result = existsSync(file) && (JSON.parse(readFileSync(file, 'utf8')) as DucktapeReport).results[0];
+  const [report] = globSync('*/report.json', { cwd: directory });
+  const result = report && (JSON.parse(readFileSync(join(directory, report), 'utf8')) as DucktapeReport).results[0];
   if (!result) return 'ducktape did not run the test; see output.log.';
   if (result.test_status === 'PASS') return undefined;
   return `${result.test_status}: ${result.summary.split('\n')[0]!.slice(0, 300)}`;
