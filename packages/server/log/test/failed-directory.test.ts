@@ -33,3 +33,16 @@ test('notifies all listeners of a failure even if one throws, and then rethrows'
   await assert.rejects(fixture.settle(), /a bug in a listener/);
   assert.deepEqual(notified, ['/a']);
 });
+
+test('takes a directory offline if a sync fails while the shutdown yields to the event loop', async (t) => {
+  const fixture = new ManagerFixture();
+  const manager = await fixture.open();
+  for (const partition of [0, 1, 2]) fixture.append(manager, 't', partition, 'a');
+  await fixture.settle();
+
+  let nowMs = fixture.clock.monotonicMs();
+  t.mock.method(fixture.clock, 'monotonicMs', () => (nowMs += 5));
+  fixture.storage.fail({ operation: 'sync', path: '/a/t-0', errno: 'EIO' });
+  await Promise.all([manager.close(), fixture.settle()]);
+  assert.deepEqual([fixture.failures, fixture.storage.status('/a/.kafka_cleanshutdown')], [['/a EIO'], null]);
+});

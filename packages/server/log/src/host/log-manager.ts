@@ -363,18 +363,21 @@ export class LogManager implements MaintenanceOwner {
   }
 
   async #closeDirectory(directory: LogDirectory, brokerEpoch: number): Promise<void> {
-    try {
-      const closing: Promise<void>[] = [];
-      await this.#partitionDirectories.settled(this.logsIn(directory.path));
-      await mapSliced(this.host.clock, this.logsIn(directory.path), (log) => {
-        closing.push(closePartitionLog(this.host, log));
-      });
-      await Promise.all(closing);
-      await directory.writeCheckpoints();
-      if (directory.wasClean || directory.isLoaded) await directory.markClean(brokerEpoch, this.logsIn(directory.path));
-    } catch (error) {
+    const { path } = directory;
+    const onError = (error: unknown): void => {
       if (!(error instanceof StorageError)) throw error;
-      this.onStorageError(directory.path, error);
+      this.onStorageError(path, error);
+    };
+
+    try {
+      await this.#partitionDirectories.settled(this.logsIn(path));
+      const close = (log: PartitionLog): Promise<void> => closePartitionLog(this.host, log).catch(onError);
+      await Promise.all(await mapSliced(this.host.clock, this.logsIn(path), close));
+      if (!this.isOnline(path)) return;
+      await directory.writeCheckpoints();
+      if (directory.wasClean || directory.isLoaded) await directory.markClean(brokerEpoch, this.logsIn(path));
+    } catch (error) {
+      onError(error);
     }
   }
 
