@@ -9,7 +9,7 @@
  * A failed sync is never retried, because the operating system may have dropped the data.
  */
 import { randomBytes } from 'node:crypto';
-import { statSync, truncateSync } from 'node:fs';
+import { closeSync, constants, ftruncateSync, openSync, statSync } from 'node:fs';
 import { appendFile, truncate } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isOutOfSpace } from './storage-errors.ts';
@@ -68,7 +68,13 @@ function release(path: string, bytes: number): boolean {
   for (const directory of [dirname(path), dirname(dirname(path))]) {
     const size = ballastBytes(directory);
     if (size === 0 || bytes > Math.max(SMALL_RELEASE_BYTES, size / 4)) continue;
-    truncateSync(pathIn(directory), Math.max(0, size - bytes));
+    // The parent of a log directory may be writable by other users, who could put a symbolic link there.
+    const descriptor = openSync(pathIn(directory), constants.O_WRONLY | constants.O_NOFOLLOW);
+    try {
+      ftruncateSync(descriptor, Math.max(0, size - bytes));
+    } finally {
+      closeSync(descriptor);
+    }
     return true;
   }
   return false;
