@@ -448,18 +448,33 @@ test('uses no leader epoch twice after a rollback of the metadata', async (t) =>
   assert.ok(partition().leaderEpoch > 20);
 });
 
-test('does not follow a controller that was formatted with the same cluster ID', async (t) => {
-  const { simulation, node, restart } = await filledCluster(t, 2, {}, 1);
-  simulation.mayFail = true;
-  simulation.invariants.check = () => {};
-  await restart(node, () => {
-    for (const directory of ['/data', '/more']) node.storage.delete(directory);
-    return node.format();
+for (const elections of [1, 3]) {
+  test(`does not follow a controller that was formatted with the same cluster ID, in epoch ${elections}`, async (t) => {
+    const { simulation, node, restart, records } = await filledCluster(t, 2, {}, 1);
+    const broker = simulation.node(2);
+    const disks = ['/data', '/more'];
+    simulation.mayFail = true;
+    simulation.invariants.check = () => {};
+    await restart(broker, async () => {
+      await restart(node, () => {
+        for (const disk of disks) node.storage.rename(disk, `${disk}-unmounted`);
+        return node.format();
+      });
+      for (let epoch = 1; epoch < elections; epoch++) await restart(node, () => {});
+    });
+    await restart(broker, () => {});
+    assert.equal(simulation.failures.filter(({ error }) => /have been formatted/.test(String(error))).length, 2);
+
+    await restart(node, () => {
+      for (const disk of disks) {
+        node.storage.delete(disk);
+        node.storage.rename(`${disk}-unmounted`, disk);
+      }
+    });
+    await restart(broker, () => {});
+    assert.deepEqual([endOn(broker), quarantinedOn(broker)], [records, 0]);
   });
-  await restart(simulation.node(2), () => {});
-  assert.match(String(simulation.failures.at(-1)?.error), /The controllers have been formatted/);
-  assert.notEqual(simulation.node(2).storage.status(`/more/${TOPIC}-0`), null);
-});
+}
 
 test('prefers a replica with a log to an empty one, also if the topic accepts a loss', async (t) => {
   const cluster = await filledCluster(t, 3, { 'min.insync.replicas': '1' }, 1);

@@ -6,11 +6,11 @@
  * metadata. If the rollback has changed nothing that a user had set, the old metadata is discarded at once.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { listed, silentLogger } from '@skarab/base';
+import { listed, StateError, silentLogger } from '@skarab/base';
 import { ConfigResourceType, type DynamicBrokerConfig, resolveTopicConfig, type TopicConfig } from '@skarab/config';
 import { type MetadataImage, readStoredImage } from '@skarab/metadata';
 import type { QuarantineReport } from '@skarab/protocol/repair';
-import { CLUSTER_METADATA_TOPIC, raftLogDirectory, replacedLogDirectory } from '@skarab/raft';
+import { CLUSTER_METADATA_TOPIC, raftLogDirectory, replacedLogDirectory, requestReplacement } from '@skarab/raft';
 import type { Storage } from '@skarab/storage';
 import { applyBrokerConfigs } from '../metadata/dynamic-config-publisher.ts';
 import type { NodeEnvironment } from '../node/node-environment.ts';
@@ -35,6 +35,7 @@ export class MetadataRollback {
    * Compares the log that was set aside, if there is one, with the current metadata. `scratch` is a configuration
    * without dynamic values.
    *
+   * @throws StateError if the controllers were formatted instead of restored.
    * @throws StorageError
    */
   static async load(
@@ -42,12 +43,22 @@ export class MetadataRollback {
     scratch: DynamicBrokerConfig,
     current: MetadataImage,
   ): Promise<MetadataRollback | undefined> {
-    const { metadataLogDir } = scratch.current;
-    const path = replacedLogDirectory(raftLogDirectory(metadataLogDir), 'rolled-back');
+    const { metadataLogDir, nodeId } = scratch.current;
+    const directory = raftLogDirectory(metadataLogDir);
+    const path = replacedLogDirectory(directory, 'rolled-back');
     const status = storage.status(path);
     if (status === null) return undefined;
 
     const image = readStoredImage(storage, path);
+    if (isUnrelated(image, current, nodeId)) {
+      // The fetched log must not pass for the beginning of the real one when the controllers have their disks again.
+      requestReplacement(storage, directory, 'foreign');
+      throw new StateError(
+        'The controllers have been formatted, and know none of the topics: mount or restore their disks. ' +
+          `To give up all topics instead, delete their former metadata in ${path}.`,
+      );
+    }
+
     const changes = findChanges(image, current);
     if (changes.length === 0) return void (await storage.remove(path));
 
@@ -102,6 +113,12 @@ function topicConfigsOf(image: MetadataImage, scratch: DynamicBrokerConfig): Top
     image.topics.byName.has(topic)
       ? resolveTopicConfig(image.configs.get(ConfigResourceType.TOPIC, topic), defaults)
       : undefined;
+}
+
+/** A restored backup knows this broker, or at least one of the topics. */
+function isUnrelated({ topics }: MetadataImage, current: MetadataImage, nodeId: number): boolean {
+  const ids = [...topics.byId.keys()];
+  return ids.length > 0 && !ids.some((id) => current.topics.byId.has(id)) && !current.cluster.brokers.has(nodeId);
 }
 
 /** Names what users had set in `former`, and what differs in `current`. */

@@ -13,7 +13,8 @@ import type { Storage } from '@skarab/storage';
 import { QUORUM_STATE_FILE } from '../core/election-state.ts';
 import { markLogAsLost } from './committed-offset-file.ts';
 
-const REASONS = ['rolled-back', 'damaged'] as const;
+/** A foreign log was fetched from controllers that had been formatted again. */
+const REASONS = ['rolled-back', 'damaged', 'foreign'] as const;
 type Reason = (typeof REASONS)[number];
 
 /** The replica cannot go on with its log, and its next start replaces it. */
@@ -30,7 +31,8 @@ export function requestReplacement(storage: Storage, directory: string, reason: 
 }
 
 /**
- * Call this before the log is opened. The election state stays, so that a voter cannot vote twice in an epoch.
+ * Call this before the log is opened. The election state stays, so that a voter cannot vote twice in an epoch,
+ * unless its epochs are those of a foreign quorum.
  *
  * @throws StorageError
  */
@@ -40,7 +42,8 @@ export async function replaceIfRequested(storage: Storage, directory: string): P
     if (storage.status(pending) === null) continue;
 
     for (const { name, isDirectory } of storage.list(directory))
-      if (!isDirectory && name !== QUORUM_STATE_FILE) storage.rename(`${directory}/${name}`, `${pending}/${name}`);
+      if (!isDirectory && (name !== QUORUM_STATE_FILE || reason === 'foreign'))
+        storage.rename(`${directory}/${name}`, `${pending}/${name}`);
     await markLogAsLost(storage, directory);
     await storage.remove(replacedLogDirectory(directory, reason));
     storage.rename(pending, replacedLogDirectory(directory, reason));

@@ -396,14 +396,6 @@ export class RaftNode {
     if (offset >= committedOffset) return;
     const { storage, directory } = this.#options;
     const problem = `The leader's metadata log differs from offset ${offset} on, but this node's was committed up to ${committedOffset}.`;
-    // A restored quorum elects a new leader, so one in its first epoch is newly formatted, and knows none of the
-    // topics.
-    if (this.#core.epoch <= 1) {
-      throw new StateError(
-        `${problem} The controllers have been formatted: mount or restore their disks. To give up all topics instead, delete ${directory} on this node.`,
-      );
-    }
-
     requestReplacement(storage, directory, 'rolled-back');
     throw new ReplacedLogError(`${problem} The node fetches the metadata again when it starts.`);
   }
