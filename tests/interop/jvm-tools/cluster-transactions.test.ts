@@ -6,9 +6,11 @@
  */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { simulateDelay } from '../../harness/delays.ts';
+import { until } from '../../harness/eventually.ts';
 import { type Distribution, requireKafkaJvm, startBrokerProcess } from '../../harness/kafka-jvm/jvm.ts';
 import { freePorts } from '../../harness/ports.ts';
 import { type BrokerProcess, scratchDirectory, skarab } from '../harness.ts';
@@ -72,6 +74,10 @@ class Nodes {
     this.#running.set(id, await startBrokerProcess(this.#distribution, { properties, dataDir, format }));
   }
 
+  hasTopic(topic: string): boolean {
+    return IDS.every((id) => existsSync(join(this.#directory, `node-${id}`, `${topic}-0`)));
+  }
+
   async kill(id: number): Promise<void> {
     const node = this.#running.get(id);
     this.#running.delete(id);
@@ -97,6 +103,8 @@ test('the Java client processes records exactly once while nodes are killed', as
   });
   over.catch(() => {});
 
+  // The creation of topics is not idempotent, so it must not be interrupted.
+  await until(() => isOver || ['out-classic', 'out-consumer'].every((topic) => nodes.hasTopic(topic)), 'the topics');
   for (const id of IDS) {
     await simulateDelay(5_000);
     if (isOver) break;
