@@ -2,7 +2,7 @@
  * The client side of an incremental fetch session: the next request names only the partitions that changed since the
  * last one.
  *
- * Only one request may be in flight. `build` returns the request's contents, and the caller then reports the result
+ * Only one request may be in flight. `next` returns the request's contents, and the caller then reports the result
  * with `onResponse` or `onFailure`. This class does no I/O.
  * Source: KIP-227, org.apache.kafka.clients.FetchSessionHandler.
  */
@@ -43,36 +43,46 @@ export class FetchSessionHandler {
   #sessionId = NO_SESSION;
   #nextEpoch = INITIAL_EPOCH;
   /** The partitions and fetch positions that the broker has cached for this session. */
-  #partitions: ReadonlyMap<string, FetchPosition> = new Map();
+  readonly #partitions = new Map<string, FetchPosition>();
+
+  /** Returns the position from which the last request fetches a partition, or undefined if it does not. */
+  positionOf(key: string): FetchPosition | undefined {
+    return this.#partitions.get(key);
+  }
+
+  /** Like `next`, for a request that fetches exactly the `wanted` partitions. */
+  build(wanted: ReadonlyMap<string, FetchPosition>): SessionRequest | undefined {
+    return this.next(new Map([...this.#partitions.keys().map((key) => [key, undefined] as const), ...wanted]));
+  }
 
   /**
-   * Returns the session fields of a request that fetches exactly the `wanted` partitions. The map's keys can be any
-   * strings that identify the partitions, and the map must not change afterwards. Returns undefined if the request
-   * would be empty.
+   * Returns the session fields of the next request, or undefined if it would be empty. `changes` has the positions that
+   * may have changed, and undefined for the partitions to leave out. All other partitions are fetched as before. The
+   * keys can be any strings that identify the partitions.
    */
-  build(wanted: ReadonlyMap<string, FetchPosition>): SessionRequest | undefined {
-    const before = this.#partitions;
-    this.#partitions = wanted;
-    if (this.#nextEpoch === INITIAL_EPOCH) {
-      if (wanted.size === 0) return undefined;
-      return {
-        sessionId: this.#sessionId,
-        sessionEpoch: INITIAL_EPOCH,
-        topics: topicsOf(wanted.values()),
-        forgottenTopicsData: [],
-      };
-    }
-
+  next(changes: ReadonlyMap<string, FetchPosition | undefined>): SessionRequest | undefined {
+    const partitions = this.#partitions;
     const changed: FetchPosition[] = [];
     const forgotten: FetchPosition[] = [];
-    for (const [key, now] of wanted) if (!isSame(before.get(key), now)) changed.push(now);
-    for (const [key, old] of before) if (wanted.get(key)?.topicId !== old.topicId) forgotten.push(old);
-    if (wanted.size === 0 && forgotten.length === 0) return undefined;
+    const isFull = this.#nextEpoch === INITIAL_EPOCH;
+
+    for (const [key, now] of changes) {
+      const before = partitions.get(key);
+      if (before !== undefined && before.topicId !== now?.topicId && !isFull) forgotten.push(before);
+      if (now !== undefined && isSame(before, now)) continue;
+      // Without a session, the broker serves the partitions in the order of the request. So that none starves, those
+      // that have advanced move to the end.
+      if (now === undefined || isFull) partitions.delete(key);
+      if (now === undefined) continue;
+      partitions.set(key, now);
+      changed.push(now);
+    }
+    if (partitions.size === 0 && forgotten.length === 0) return undefined;
 
     return {
       sessionId: this.#sessionId,
       sessionEpoch: this.#nextEpoch,
-      topics: topicsOf(changed),
+      topics: topicsOf(isFull ? partitions.values() : changed),
       forgottenTopicsData: forgotten.length === 0 ? [] : forgottenOf(forgotten),
     };
   }
