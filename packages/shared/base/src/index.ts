@@ -43,6 +43,7 @@ export { memoryShare, NODES_ON_HOST_VARIABLE, nodesOnHost } from './host-share.t
 export { KAFKA_VERSION } from './kafka-version.ts';
 export { keepingAlive } from './keeping-alive.ts';
 export { loadLibc } from './libc.ts';
+export { readCached } from './page-cache.ts';
 export { listed } from './listed.ts';
 export { listenError } from './listen-error.ts';
 export { LevelledLogger, LOGGER_LEVELS, type LoggerLevel, LogLevels, ROOT_LOGGER } from './log-levels.ts';

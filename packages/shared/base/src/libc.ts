@@ -25,7 +25,7 @@ export function loadLibc<Functions>(signatures: Signatures<Functions>): Libc<Fun
 
 function missing(level: 'info' | 'warn', reason: string): null {
   const message =
-    'cannot call the C library, so records are sent without sendfile, sockets keep their default buffers, and JVM Kafka does not see the locks of directories';
+    'cannot call the C library, so records are sent without sendfile, lookups of old records block the event loop, sockets keep their default buffers, and JVM Kafka does not see the locks of directories';
   reportSlowPath({ level, message, reason });
   return null;
 }

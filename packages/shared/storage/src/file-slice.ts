@@ -5,6 +5,7 @@
  * file is truncated below the end of the slice, reading fails and the sender must close its connection.
  */
 import { assert, type ByteSource, type FileRegion, StorageError } from '@skarab/base';
+import { tryReading } from './cold-read.ts';
 import type { StorageFile } from './ports.ts';
 
 export class FileSlice implements ByteSource {
@@ -14,7 +15,7 @@ export class FileSlice implements ByteSource {
   readonly isRecent: boolean;
   #isReleased = false;
 
-  /** `isRecent`: the bytes are probably in the page cache, so reading them does not block. */
+  /** `isRecent`: the bytes are probably in the page cache, so a synchronous read is tried first. */
   constructor(file: StorageFile, position: number, byteLength: number, isRecent: boolean) {
     file.retain();
     this.#file = file;
@@ -34,7 +35,9 @@ export class FileSlice implements ByteSource {
     const left = this.byteLength - offset;
     const wanted = left < target.length ? target.subarray(0, left) : target;
     const position = this.#position + offset;
-    if (this.isRecent || canBlock) return this.#checked(this.#file.read(wanted, position), wanted.length);
+    if (canBlock) return this.#checked(this.#file.read(wanted, position), wanted.length);
+    const cached = this.isRecent ? tryReading(() => this.#file.read(wanted, position)) : undefined;
+    if (typeof cached === 'number') return this.#checked(cached, wanted.length);
     return this.#file.readAsync(wanted, position).then((length) => this.#checked(length, wanted.length));
   }
 

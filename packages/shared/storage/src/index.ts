@@ -1,3 +1,4 @@
+export { ColdRead, pauseReading, tryReading, whenRead } from './cold-read.ts';
 export { DiskStorage } from './disk/disk-storage.ts';
 export { isOutOfSpace } from './disk/storage-errors.ts';
 export { FileSlice } from './file-slice.ts';

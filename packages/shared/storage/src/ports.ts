@@ -35,7 +35,10 @@ export interface StorageFile {
   write(chunks: readonly Uint8Array[], position: number): void;
   /** Same as `write`, without blocking the event loop. The chunks must not change until the promise settles. */
   writeAsync(chunks: readonly Uint8Array[], position: number): Promise<void>;
-  /** Reads into `target` until it is full or the file ends. Returns the number of bytes read. */
+  /**
+   * Reads into `target` until it is full or the file ends. Returns the number of bytes read. It may wait for the disk,
+   * except within `tryReading`.
+   */
   read(target: Uint8Array, position: number): number;
   /** Same as `read`, without blocking the event loop. `target` must not be used until the promise settles. */
   readAsync(target: Uint8Array, position: number): Promise<number>;

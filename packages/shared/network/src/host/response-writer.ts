@@ -9,7 +9,7 @@ import { type ByteSource, realTimers, releaseBytes } from '@skarab/base';
 import type { FramePool } from '../core/frame-pool.ts';
 import type { NetworkProbe, ResponseChunks } from '../ports.ts';
 import type { Transport } from '../transport.ts';
-import { nextSendingTurn, onShortResponse } from './sending-turns.ts';
+import { nextSendingTurn } from './sending-turns.ts';
 
 const PIECE_BYTES = 128 * 1024;
 /** A connection that has sent this many bytes at once yields to the other connections. */
@@ -81,7 +81,6 @@ export class ResponseWriter {
       return;
     }
     this.#send(chunks as readonly Uint8Array[]);
-    onShortResponse();
   }
 
   /** Releases the unsent files of a closed connection. */

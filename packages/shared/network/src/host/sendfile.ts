@@ -4,31 +4,25 @@
  *
  * libc is called through `node:ffi`, which is experimental and missing on some platforms. Without it, `sendFileRegion`
  * returns `unable`, and the caller reads and writes the next piece itself. It also returns `unable` for bytes outside
- * the page cache, because the event loop must not wait for a disk. `preadv2(2)` with RWF_NOWAIT detects such bytes.
+ * the page cache, because the event loop must not wait for a disk.
  * `sendfile` bypasses the socket's stream, so it is used only while nothing is queued in that stream.
  */
 import type { Socket } from 'node:net';
-import { type ByteSource, loadLibc } from '@skarab/base';
+import { type ByteSource, loadLibc, readCached } from '@skarab/base';
 import type { SendFileResult } from '../transport.ts';
 
 /** The maximum number of bytes per call, which blocks the event loop while the kernel copies them. */
 const MAX_CALL_BYTES = 256 * 1024;
-const RWF_NOWAIT = 8;
+/** The distance between the bytes that are looked up in the page cache, unless they were written recently. */
+const PROBE_BYTES = 32 * 1024;
+const probed = new Uint8Array(1);
 
 type SendFile = (out: number, input: number, offset: bigint, count: bigint) => bigint;
-type YieldCpu = () => number;
-type ReadVector = (fd: number, vector: bigint, count: number, offset: bigint, flags: number) => bigint;
 
 interface Kernel {
   readonly sendfile: SendFile;
-  readonly preadv2: ReadVector;
-  readonly sched_yield: YieldCpu;
   readonly offset: BigInt64Array;
   readonly offsetPointer: bigint;
-  /** A `struct iovec` that points to one byte. */
-  readonly vector: BigInt64Array;
-  readonly vectorPointer: bigint;
-  readonly byte: Uint8Array;
 }
 
 let kernel: Kernel | null | undefined;
@@ -43,7 +37,7 @@ export function sendFileRegion(socket: Socket, source: ByteSource, offset: numbe
   if (socket.writableLength > 0) return 'queued';
   const position = region.position + offset;
   const count = Math.min(MAX_CALL_BYTES, source.byteLength - offset);
-  if (source.isRecent !== true && !isCached(kernel, region.fd, position, count)) return 'unable';
+  if (!isCached(region.fd, position, count, source.isRecent === true)) return 'unable';
   kernel.offset[0] = BigInt(position);
   const sent = Number(kernel.sendfile(descriptor, region.fd, kernel.offsetPointer, BigInt(count)));
   return sent > 0 ? sent : 'full';
@@ -55,39 +49,24 @@ export function canSendFile(): boolean {
   return kernel !== null;
 }
 
-/** Yields the CPU to other threads of the machine, so that low-volume clients are delayed less on busy cores. */
-export function yieldCpu(): void {
-  kernel?.sched_yield();
-}
-
 /**
- * Returns whether a range of a file is in the page cache. It checks the last byte only: pages are read ahead in order,
- * so the earlier pages are almost always cached too.
+ * Returns whether a range of a file is in the page cache, judging by some of its bytes. They are checked in order,
+ * because a miss makes the kernel read ahead from there.
  */
-function isCached({ preadv2, vectorPointer }: Kernel, fd: number, position: number, count: number): boolean {
-  return preadv2(fd, vectorPointer, 1, BigInt(position + count - 1), RWF_NOWAIT) === 1n;
+function isCached(fd: number, position: number, count: number, isRecent: boolean): boolean {
+  for (let offset = 0; ; offset += isRecent ? count : PROBE_BYTES) {
+    const read = readCached(fd, probed, position + Math.min(offset, count - 1));
+    if (read !== 1) return read === 'unknown' && isRecent;
+    if (offset >= count - 1) return true;
+  }
 }
 
 function loadKernel(): Kernel | null {
   if (process.env['SKARAB_SENDFILE'] === 'off') return null;
-  const libc = loadLibc<Pick<Kernel, 'sendfile' | 'preadv2' | 'sched_yield'>>({
+  const libc = loadLibc<Pick<Kernel, 'sendfile'>>({
     sendfile: { arguments: ['i32', 'i32', 'pointer', 'u64'], return: 'i64' },
-    preadv2: { arguments: ['i32', 'pointer', 'i32', 'i64', 'i32'], return: 'i64' },
-    sched_yield: { arguments: [], return: 'i32' },
   });
   if (libc === null) return null;
-
-  const { functions, pointerTo } = libc;
   const offset = new BigInt64Array(1);
-  const byte = new Uint8Array(8);
-  const vector = new BigInt64Array([pointerTo(byte.buffer), 1n]);
-
-  return {
-    ...functions,
-    offset,
-    offsetPointer: pointerTo(offset.buffer),
-    vector,
-    vectorPointer: pointerTo(vector.buffer),
-    byte,
-  };
+  return { ...libc.functions, offset, offsetPointer: libc.pointerTo(offset.buffer) };
 }

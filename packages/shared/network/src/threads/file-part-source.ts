@@ -1,7 +1,7 @@
 /** Reads a part of a file in a network thread, using a file descriptor that the main thread has opened. */
 import { read, readSync } from 'node:fs';
 import { promisify } from 'node:util';
-import type { ByteSource } from '@skarab/base';
+import { type ByteSource, readCached } from '@skarab/base';
 import type { FilePart } from './messages.ts';
 
 const readAsync = promisify(read);
@@ -15,7 +15,9 @@ export function filePartSource({ fd, position, byteLength, isRecent }: FilePart,
     byteLength,
     readInto(offset, target) {
       const length = Math.min(target.length, byteLength - offset);
-      if (isRecent) return checked(readSync(fd, target, 0, length, position + offset), length);
+      const cached = readCached(fd, target.subarray(0, length), position + offset);
+      if (cached === length) return length;
+      if (cached === 'unknown' && isRecent) return checked(readSync(fd, target, 0, length, position + offset), length);
       return readAsync(fd, target, 0, length, position + offset).then(({ bytesRead }) => checked(bytesRead, length));
     },
     release,

@@ -24,13 +24,14 @@ import {
   writevSync,
 } from 'node:fs';
 import { promisify } from 'node:util';
-import { type FileRegion, realTimers, StorageError } from '@skarab/base';
+import { type FileRegion, readCached, realTimers, StorageError } from '@skarab/base';
+import { ColdRead, loadRange, mustNotBlock } from '../cold-read.ts';
 import type { StorageFile } from '../ports.ts';
 import { withBallast } from './ballast.ts';
 import type { DescriptorCache, DescriptorOwner } from './descriptor-cache.ts';
 import { fileModeOf } from './file-modes.ts';
 import { isMissing, isOutOfSpace, onDisk, toStorageError } from './storage-errors.ts';
-import type { WriteStalls } from './write-stalls.ts';
+import { LARGE_WRITE_BYTES, type WriteStalls } from './write-stalls.ts';
 
 /** The maximum number of buffers that every platform accepts in one gathered write (`writev`). */
 const MAX_GATHERED = 1024;
@@ -49,6 +50,8 @@ export class DiskFile implements StorageFile, DescriptorOwner {
   #opening: Promise<void> | undefined;
   /** True if the descriptor was opened in the thread pool. `close` then closes it there too. */
   #isOpenedAhead = false;
+  /** True after a load that did not help. Reads then block, so that they finish or report their error. */
+  #hasFailedToLoad = false;
 
   constructor(path: string, cache: DescriptorCache, stalls: WriteStalls) {
     this.#path = path;
@@ -71,7 +74,9 @@ export class DiskFile implements StorageFile, DescriptorOwner {
 
   write(chunks: readonly Uint8Array[], position: number): void {
     const fd = this.#descriptor(true);
-    this.#stalls.onWriting(realTimers.monotonicNow());
+    // Measuring a small write would take as long as the write, which never goes to the thread pool anyway.
+    const stalls = sizeOf(chunks) >= LARGE_WRITE_BYTES ? this.#stalls : undefined;
+    stalls?.onWriting(realTimers.monotonicNow());
     // Read the clock again, because the thread may have been preempted since the last reading.
     const startMs = realTimers.monotonicNow();
     try {
@@ -79,7 +84,7 @@ export class DiskFile implements StorageFile, DescriptorOwner {
     } catch (cause) {
       throw toStorageError('write to', this.#path, cause);
     }
-    this.#stalls.onWritten(startMs, realTimers.monotonicNow(), false);
+    stalls?.onWritten(startMs, realTimers.monotonicNow(), false);
   }
 
   async writeAsync(chunks: readonly Uint8Array[], position: number): Promise<void> {
@@ -103,8 +108,8 @@ export class DiskFile implements StorageFile, DescriptorOwner {
 
   read(target: Uint8Array, position: number): number {
     const fd = this.#descriptor(false);
+    let done = mustNotBlock() && !this.#hasFailedToLoad ? this.#readCached(target, position) : 0;
     try {
-      let done = 0;
       while (done < target.length) {
         const count = readSync(fd, target, done, target.length - done, position + done);
         if (count === 0) break;
@@ -114,6 +119,35 @@ export class DiskFile implements StorageFile, DescriptorOwner {
     } catch (cause) {
       throw toStorageError('read from', this.#path, cause);
     }
+  }
+
+  /** Returns the number of bytes read. A blocking read must follow for the rest. */
+  #readCached(target: Uint8Array, position: number): number {
+    let done = 0;
+    while (done < target.length) {
+      const count = readCached(this.#fd, done === 0 ? target : target.subarray(done), position + done);
+      if (count === 'cold') throw new ColdRead(() => this.#load(position + done, target.length - done));
+      if (count === 'unknown' || count === 0) break;
+      done += count;
+    }
+    return done;
+  }
+
+  async #load(position: number, length: number): Promise<void> {
+    // A closed file may have been deleted, and nothing would close it again.
+    const wasClosed = this.#fd < 0;
+    try {
+      this.retain();
+    } catch {
+      return;
+    }
+    if (wasClosed) this.close();
+    const hasLoaded = await loadRange(this, position, length).then(
+      () => true,
+      () => false,
+    );
+    this.#hasFailedToLoad = !hasLoaded || readCached(this.#fd, new Uint8Array(1), position + length - 1) === 'cold';
+    this.release();
   }
 
   async readAsync(target: Uint8Array, position: number): Promise<number> {

@@ -32,7 +32,7 @@ const MAX_MEMORY_MS = 30_000;
  * The size from which a write counts as large. It is half of a producer's default `batch.size`, so that a full batch is
  * large.
  */
-const LARGE_WRITE_BYTES = 8 * 1024;
+export const LARGE_WRITE_BYTES = 8 * 1024;
 /**
  * The thread's CPU wait time is read at most once per this interval. As a result, a stall's duration may be
  * underestimated by up to this interval.
@@ -55,14 +55,14 @@ export class WriteStalls {
     return nowMs < this.#endMs ? LARGE_WRITE_BYTES : Number.POSITIVE_INFINITY;
   }
 
-  /** Call before each synchronous write. */
+  /** Call before each large synchronous write. */
   onWriting(nowMs: number): void {
     if (nowMs - this.#readAtMs < READING_INTERVAL_MS) return;
     this.#readAtMs = nowMs;
     this.#earlierWaitMs = this.#cpuWaitMs();
   }
 
-  /** Call after each write. */
+  /** Call after each large or asynchronous write. */
   onWritten(startMs: number, nowMs: number, isAsync: boolean): void {
     let durationMs = nowMs - startMs;
     if (!isAsync && durationMs >= STALL_MS) durationMs -= this.#cpuWaitMs() - this.#earlierWaitMs;

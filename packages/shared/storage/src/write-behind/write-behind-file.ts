@@ -9,6 +9,7 @@
  */
 import { Buffer } from 'node:buffer';
 import type { FileRegion } from '@skarab/base';
+import { ColdRead } from '../cold-read.ts';
 import { isMissing } from '../disk/storage-errors.ts';
 import type { StorageFile } from '../ports.ts';
 import { MAX_LIST_BYTES, type Patch } from './change.ts';
@@ -76,6 +77,9 @@ export class WriteBehindFile implements StorageFile {
     try {
       const count = retention.hasDescriptor ? this.#onDisk.read(target, position) : 0;
       return patchBytes(target, count, position, this.#pendingPatches(retention));
+    } catch (error) {
+      // A hanging disk must not occupy the whole thread pool.
+      throw error instanceof ColdRead ? new ColdRead(() => this.#directory.queue.pool.run(error.load)) : error;
     } finally {
       this.release();
     }
