@@ -2,13 +2,16 @@
  * Rebuilds the indexes of a segment, with the same spacing of entries that appends produce.
  *
  * Recovery rebuilds the indexes while it validates every batch. If an index turns out to be wrong while the log is
- * being served, `indexBatches` rebuilds it from the batch headers alone. Without the rebuild, reads would return
+ * being served, `IndexRebuild` rebuilds it from the batch headers alone. Without the rebuild, reads would return
  * records from the wrong position.
  */
-import type { StorageFile } from '@skarab/storage';
+import { CorruptDataError } from '@skarab/base';
+import { pauseReading, type StorageFile } from '@skarab/storage';
 import { BatchScan } from './batch-scan.ts';
 import type { OffsetIndex } from './offset-index.ts';
 import type { TimeIndex, TimestampOffset } from './time-index.ts';
+
+const SLICE_BYTES = 1024 * 1024;
 
 /** The properties of a batch that are indexed. */
 interface IndexedBatch {
@@ -21,6 +24,7 @@ interface IndexedSegment {
   readonly log: StorageFile;
   readonly size: number;
   readonly offsetIndex: OffsetIndex;
+  readonly baseOffset: number;
   readonly timeIndex: TimeIndex;
   maxTimestamp: TimestampOffset;
   appendIndexEntry(lastOffset: number, position: number): void;
@@ -56,15 +60,62 @@ export class IndexBuilder {
   }
 }
 
-/**
- * Adds all batches of a segment to its indexes, which must be empty.
- *
- * @throws CorruptDataError if the segment is damaged.
- * @throws StorageError if a file operation fails.
- */
-export function indexBatches(segment: IndexedSegment, intervalBytes: number): void {
-  const builder = new IndexBuilder(segment, intervalBytes);
-  const scan = new BatchScan(segment.log, 0, segment.size);
-  while (scan.next()) builder.add(scan, scan.position);
-  builder.complete();
+/** Collects the index entries of a segment that is in use. Its indexes stay unchanged until `apply`. */
+export class IndexRebuild {
+  readonly #segment: IndexedSegment;
+  readonly #draft: IndexedSegment;
+  readonly #builder: IndexBuilder;
+  readonly #entries: { lastOffset: number; position: number; maxTimestamp: TimestampOffset }[] = [];
+  #position = 0;
+  #damage: CorruptDataError | undefined;
+
+  constructor(segment: IndexedSegment, intervalBytes: number) {
+    this.#segment = segment;
+    this.#draft = {
+      ...segment,
+      maxTimestamp: { timestamp: -1, offset: segment.baseOffset },
+      appendIndexEntry: (lastOffset, position) =>
+        this.#entries.push({ lastOffset, position, maxTimestamp: this.#draft.maxTimestamp }),
+    };
+    this.#builder = new IndexBuilder(this.#draft, intervalBytes);
+  }
+
+  /**
+   * Reads the batch headers up to the end of the segment, or up to damage. Within `tryReading`, each call reads one
+   * slice.
+   *
+   * @throws StorageError
+   */
+  scan(): void {
+    const { log, size } = this.#segment;
+    const start = this.#position;
+    const scan = new BatchScan(log, start, size);
+    try {
+      while (scan.next()) {
+        this.#builder.add(scan, scan.position);
+        this.#position = scan.end;
+        if (scan.end - start >= SLICE_BYTES) pauseReading(log, scan.end, SLICE_BYTES);
+      }
+    } catch (error) {
+      if (!(error instanceof CorruptDataError)) throw error;
+      this.#damage = error;
+    }
+  }
+
+  /**
+   * Adds the entries to the segment's indexes, which must be empty.
+   *
+   * @throws CorruptDataError if the segment is damaged. The batches before the damage are indexed.
+   * @throws StorageError if a file operation fails.
+   */
+  apply(): void {
+    const segment = this.#segment;
+    for (const { lastOffset, position, maxTimestamp } of this.#entries) {
+      segment.maxTimestamp = maxTimestamp;
+      segment.appendIndexEntry(lastOffset, position);
+    }
+    segment.maxTimestamp = this.#draft.maxTimestamp;
+    if (this.#damage !== undefined) throw this.#damage;
+    this.#builder.complete();
+  }
 }

@@ -1,7 +1,7 @@
 /**
  * The services that a process provides to its logs.
  */
-import type { Clock, Logger, Random, StorageError } from '@skarab/base';
+import type { Clock, Logger, Random, StorageError, TopicPartition } from '@skarab/base';
 import { readDiskSettings } from '@skarab/config';
 import type { ExpansionAllowance } from '@skarab/records';
 import type { Storage } from '@skarab/storage';
@@ -37,6 +37,8 @@ export interface LogEnvironment {
   readonly tailCache: TailCache;
   readonly recentWrites: RecentWrites;
   readonly settings: LogSettings;
+  /** See `LogListener`. */
+  readonly listener: { onTrimmed?(topicPartition: TopicPartition): void };
   /** See `QuarantineCatalog`. */
   readonly quarantine: { add(directory: string, reason: string): void; has(directory: string): boolean };
   /** Limits how many bytes of producer batches are decompressed per event loop iteration. */

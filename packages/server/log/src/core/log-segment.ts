@@ -9,7 +9,7 @@ import type { LogConfig } from '@skarab/config';
 import type { Storage, StorageFile } from '@skarab/storage';
 import { type BatchPlace, BatchScan, SCAN_BLOCK_SIZE } from './batch-scan.ts';
 import { INDEX_SUFFIX, LOG_SUFFIX, segmentFileName, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX } from './file-names.ts';
-import { indexBatches } from './index-rebuild.ts';
+import { IndexRebuild } from './index-rebuild.ts';
 import { MaxTimestamp } from './max-timestamp.ts';
 import { OffsetIndex } from './offset-index.ts';
 import { TimeIndex, type TimestampOffset } from './time-index.ts';
@@ -68,6 +68,8 @@ export class LogSegment {
   #bytesSinceIndexEntry = 0;
   #hasChanged = false;
   #isLogDirty = false;
+  /** A rebuild that a cold read has interrupted. */
+  #rebuild: IndexRebuild | undefined;
 
   constructor(options: SegmentOptions) {
     const { storage, directory, baseOffset, config, transition, existingSize } = options;
@@ -254,6 +256,7 @@ export class LogSegment {
   /** Truncates only the file; the caller must adjust the indexes. */
   truncateFile(size: number, nowMs: number): void {
     this.log.truncate(size);
+    this.#rebuild = undefined;
     this.size = size;
     this.#hasChanged = true;
     this.#isLogDirty = true;
@@ -365,10 +368,15 @@ export class LogSegment {
 
   /** Rebuilds wrong indexes from the batch headers. */
   rebuildIndexes(): void {
+    const rebuild = this.#rebuild ?? new IndexRebuild(this, this.#indexIntervalBytes);
+    this.#rebuild = rebuild;
+    rebuild.scan();
+    this.#rebuild = undefined;
+
     this.offsetIndex.entries.reset();
     this.timeIndex.reset();
     this.timestamps.reset();
-    indexBatches(this, this.#indexIntervalBytes);
+    rebuild.apply();
     this.writeIndexes();
   }
 

@@ -117,7 +117,7 @@ export class LogState {
   logDir: string;
   config: LogConfig;
   topicId: Uuid | null;
-  logStartOffset = 0;
+  #logStartOffset = 0;
   readonly tiering = new TieringState();
   /** The visible log end offset, and its position in the segment file. */
   logEnd: LogOffsetMetadata = { offset: 0, segmentBaseOffset: 0, position: 0 };
@@ -165,6 +165,16 @@ export class LogState {
     this.environment = environment;
     this.tail = new LogTail(environment.tailCache, () => (this.unfinishedWrites === 0 ? this.writtenEndOffset : 0));
     this.lastFlushMs = environment.clock.nowMs();
+  }
+
+  get logStartOffset(): number {
+    return this.#logStartOffset;
+  }
+
+  /** Every truncation sets this offset too. */
+  set logStartOffset(offset: number) {
+    this.#logStartOffset = offset;
+    this.environment.listener.onTrimmed?.(this.topicPartition);
   }
 
   /** The first offset in the local segments. It differs from the log start offset only in a tiered log. */

@@ -96,25 +96,28 @@ export class MaxTimestamp {
     const position = this.#unverifiedPosition;
     if (position === null) return true;
 
-    this.#unverifiedPosition = null;
+    let next: number | null = null;
     this.#unlessDamaged(() => {
       const scan = new BatchScan(this.#segment.log, position, this.#segment.size);
       for (let left = BATCHES_PER_SLICE; left > 0; left--) {
         if (!scan.next()) return;
         if (scan.maxTimestamp > timestamp) return this.#segment.rebuildIndexes();
       }
-      this.#unverifiedPosition = scan.end;
+      next = scan.end;
     });
-    return this.#unverifiedPosition === null;
+    this.#unverifiedPosition = next;
+    return next === null;
   }
 
+  /** A cold read may abort the checks, so the value is set last. */
   #load(): TimestampOffset {
-    this.#value = this.#segment.timeIndex.lastEntry;
+    const { lastEntry } = this.#segment.timeIndex;
     this.#unlessDamaged(() => {
       const scan = this.#scanAfterEntry();
-      if (scan !== null && this.#coversTail()) this.#unverifiedPosition = scan.end;
+      if (scan !== null && this.#coversTail(lastEntry.timestamp)) this.#unverifiedPosition = scan.end;
       else this.#segment.rebuildIndexes();
     });
+    this.#value ??= lastEntry;
     return this.#value;
   }
 
@@ -138,9 +141,9 @@ export class MaxTimestamp {
    * Scans the batches from the last offset index entry to the end of the segment. Returns true if no batch has a larger
    * timestamp than the last time index entry.
    */
-  #coversTail(): boolean {
+  #coversTail(timestamp: number): boolean {
     const scan = this.#scanFrom(this.#segment.offsetIndex.lastOffset);
-    while (scan?.next() === true) if (scan.maxTimestamp > this.value.timestamp) return false;
+    while (scan?.next() === true) if (scan.maxTimestamp > timestamp) return false;
     return scan !== null;
   }
 

@@ -50,6 +50,19 @@ export function deleteOldSegments(state: LogState, confirmedOffset: number): num
   return deleted + bySize + (passesRemote ? 0 : deleteOlder(state, ms, confirmedOffset));
 }
 
+/** Reads the timestamps that retention by time will need. */
+export function preloadRetention(state: LogState): void {
+  const { config, segments, environment } = state;
+  const retentionMs = config.copiesToRemote ? config.localRetentionMs : config.delete ? config.retentionMs : -1;
+  if (retentionMs < 0) return;
+  state.onStorage(() => {
+    for (const segment of segments.all()) {
+      if (segment.size === 0 || environment.clock.nowMs() - segment.largestTimestamp <= retentionMs) return;
+      if (!segment.timestamps.verify()) return;
+    }
+  });
+}
+
 /** Removes the remote records from a log whose tiering is being disabled. */
 export function endTiering(state: LogState): void {
   maybeIncrementLogStartOffset(state, state.localStartOffset);
@@ -116,8 +129,8 @@ function deleteWhile(
     const next = all[index + 1];
     // The last segment ends at the staged end offset, because the staged batches will be written to it.
     const endOffset = next?.baseOffset ?? state.stagedEndOffset;
-    if (state.highWatermark < endOffset || !isDeletable(segment, next)) break;
     if (next === undefined && segment.size === 0) break;
+    if (state.highWatermark < endOffset || !isDeletable(segment, next)) break;
     if (state.config.copiesToRemote && !isSafeInRemote(state, endOffset, next === undefined)) break;
     if (!state.config.copiesToRemote || endOffset <= confirmedOffset) deletable.push(segment);
     else state.tiering.dueOffset = Math.max(state.tiering.dueOffset, endOffset);

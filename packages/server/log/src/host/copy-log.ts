@@ -6,6 +6,7 @@
  */
 import { readBytes, StateError, StorageError, toBytes } from '@skarab/base';
 import { EMPTY_BYTES, ErrorCode, errorName, type RecordsPayload } from '@skarab/protocol';
+import { ColdRead, tryReading } from '@skarab/storage';
 import type { PartitionLog } from '../core/partition-log.ts';
 import type { AppendResult, ReadResult } from '../core/results.ts';
 import type { LogHost } from './log-host.ts';
@@ -30,9 +31,17 @@ export interface LogCopy {
 export async function copyNext(host: LogHost, copy: LogCopy, maxBytes: number): Promise<number> {
   let copied = 0;
   for (let left = maxBytes; left > 0; left -= PIECE_BYTES) {
-    const { records } = readNext(host, copy, Math.min(left, PIECE_BYTES));
+    const next = (): ReadResult | ColdRead => {
+      align(host, copy);
+      return tryReading(() => readNext(copy, Math.min(left, PIECE_BYTES)));
+    };
+    let read = next();
+    while (read instanceof ColdRead) {
+      await read.load();
+      read = next();
+    }
     const version = versionOf(copy);
-    const bytes = await readUnlessTruncated(host, copy, records);
+    const bytes = await readUnlessTruncated(host, copy, read.records);
     copied += bytes.length;
     if (versionOf(copy) !== version) break;
     appendCopy(host, copy, bytes);
@@ -62,7 +71,8 @@ async function whenWritten(host: LogHost, { logDir }: PartitionLog): Promise<voi
  * @throws the same errors as `copyNext`.
  */
 export function copyRemaining(host: LogHost, copy: LogCopy, maxBytes: number): void {
-  const { records } = readNext(host, copy, maxBytes);
+  align(host, copy);
+  const { records } = readNext(copy, maxBytes);
   appendCopy(host, copy, toBytes(records));
 }
 
@@ -75,9 +85,12 @@ function versionOf({ log, future }: LogCopy): number {
   return log.state.truncationCount + future.state.truncationCount;
 }
 
-function readNext(host: LogHost, { log, future }: LogCopy, maxBytes: number): ReadResult {
+function align(host: LogHost, { log, future }: LogCopy): void {
   host.writer.writeNow(log);
   future.followStart(log);
+}
+
+function readNext({ log, future }: LogCopy, maxBytes: number): ReadResult {
   const read = log.read({
     startOffset: future.stagedEndOffset,
     maxBytes,

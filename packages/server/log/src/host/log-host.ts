@@ -61,6 +61,8 @@ export class LogHost implements LogEnvironment {
   /** Called after a truncation: checkpointed offsets may now be too high. */
   onTruncated: (log: PartitionLog, oldRecoveryPoint: number) => void = () => {};
   readonly quarantine: QuarantineCatalog = new QuarantineCatalog(this);
+  /** The logs with new records, in order, until `LogMaintenance` has written their index entries. */
+  readonly appended = new Set<PartitionLog>();
   readonly #spaces = new Map<string, DiskSpace>();
   /** The actions of `deleteLater` that have not run yet, each with its log directory. */
   readonly #deletions = new Map<() => void, string>();

@@ -1,3 +1,4 @@
+import type { TopicPartition } from '@skarab/base';
 import type { PartitionLog } from '../core/partition-log.ts';
 
 /** Receives events of logs. Must not throw. */
@@ -7,4 +8,6 @@ export interface LogListener {
    * it.
    */
   onAppended(log: PartitionLog): void;
+  /** Called while records are removed from the start or the end of a log, which must not be read meanwhile. */
+  onTrimmed?(topicPartition: TopicPartition): void;
 }

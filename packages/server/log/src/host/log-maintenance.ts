@@ -5,11 +5,13 @@
  * (startup).
  */
 
-import { mapSliced, StorageError, type Timer } from '@skarab/base';
+import { StorageError, type Timer } from '@skarab/base';
 import type { LogEnvironment } from '../core/log-environment.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
+import { preloadRetention } from '../core/retention.ts';
 import type { LogDirectory } from './log-directory.ts';
 import type { OffsetCheckpoint } from './offset-checkpoint.ts';
+import { type LogVisitor, visitLogs } from './visit-logs.ts';
 
 /** The intervals of the tasks, with Kafka's configuration names in comments. */
 export interface MaintenanceIntervals {
@@ -49,6 +51,7 @@ export const defaultMaintenanceIntervals: MaintenanceIntervals = {
 /** The logs to be maintained; a `LogManager`. */
 export interface MaintenanceOwner
   extends Pick<LogEnvironment, 'clock' | 'logger' | 'storage' | 'isOnline' | 'onStorageError'> {
+  readonly host: { readonly appended: Set<PartitionLog> };
   /** Returns all logs in online log directories. */
   logs(): PartitionLog[];
   onlineLogDirectories(): LogDirectory[];
@@ -75,8 +78,6 @@ const HANG_WARNING_MS = 5000;
 export class LogMaintenance {
   readonly #owner: MaintenanceOwner;
   readonly #timers = new Map<string, Timer>();
-  /** The logs whose indexes were left unwritten in the last round, because that round reached `MAX_EXPOSED_LOGS`. */
-  #unexposed: PartitionLog[] = [];
   #isStopped = false;
 
   constructor(owner: MaintenanceOwner, intervals: MaintenanceIntervals) {
@@ -91,13 +92,16 @@ export class LogMaintenance {
 
   /** Applies retention to all logs, except those whose retention the cleaner applies. */
   deleteOldSegments(logs = this.#owner.logs()): Promise<void> {
-    return this.#forEachLog((log) => {
-      if (!this.#owner.isLeftToCleaner(log)) log.deleteOldSegments();
-    }, logs);
+    const unowned = (log: PartitionLog): boolean => !this.#owner.isLeftToCleaner(log);
+    return this.#forEachLog(
+      logs,
+      (log) => unowned(log) && log.deleteOldSegments(),
+      (log) => preloadRetention(log.state),
+    );
   }
 
   removeExpiredProducers(): Promise<void> {
-    return this.#forEachLog((log) => log.removeExpiredProducers());
+    return this.#forEachLog(this.#owner.logs(), (log) => log.removeExpiredProducers());
   }
 
   /** Cancels all scheduled tasks. Tasks that are already running finish normally. */
@@ -148,34 +152,33 @@ export class LogMaintenance {
 
   async #flushByTime(): Promise<void> {
     const nowMs = this.#owner.clock.nowMs();
-    await this.#forEachLog((log) => {
-      const { flushMs } = log.config;
-      if (flushMs !== Number.POSITIVE_INFINITY && nowMs - log.lastFlushMs >= flushMs) log.flush();
-    });
+    const due = this.#owner.logs().filter((log) => nowMs - log.lastFlushMs >= log.config.flushMs);
+    await this.#forEachLog(due, (log) => log.flush());
   }
 
   async #exposeIndexes(): Promise<void> {
-    const logs = this.#unexposed.length > 0 ? this.#unexposed : this.#owner.logs();
-    this.#unexposed = [];
-    let exposed = 0;
-    await this.#forEachLog((log) => {
-      if (exposed === MAX_EXPOSED_LOGS) this.#unexposed.push(log);
-      else if (log.exposeIndexes()) exposed++;
-    }, logs);
+    const { appended } = this.#owner.host;
+    const logs = [...appended].slice(0, MAX_EXPOSED_LOGS);
+    for (const log of logs) appended.delete(log);
+    await this.#forEachLog(logs, (log) => log.exposeIndexes());
   }
 
   /**
    * Visits the logs, and yields to the event loop from time to time. A storage failure takes its log directory offline,
    * but does not stop the visit of the other logs.
    */
-  async #forEachLog(visit: (log: PartitionLog) => void, logs = this.#owner.logs()): Promise<void> {
-    await mapSliced(this.#owner.clock, logs, (log) => {
-      if (this.#isStopped || log.state.isClosed) return;
-      try {
-        visit(log);
-      } catch (error) {
+  #forEachLog(
+    logs: readonly PartitionLog[],
+    visit: LogVisitor['visit'],
+    preload?: LogVisitor['preload'],
+  ): Promise<void> {
+    return visitLogs(this.#owner.clock, logs, {
+      isWanted: (log) => !this.#isStopped && !log.state.isClosed,
+      preload,
+      visit,
+      onError: (_log, error) => {
         if (!(error instanceof StorageError)) throw error;
-      }
+      },
     });
   }
 

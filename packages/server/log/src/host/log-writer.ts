@@ -24,6 +24,7 @@ import type { LogListener } from './log-listener.ts';
 
 interface LogWriterOwner extends Pick<LogEnvironment, 'clock' | 'storage' | 'isOnline' | 'onStorageError'> {
   readonly listener: LogListener;
+  readonly appended: Set<PartitionLog>;
   flush(log: PartitionLog, onFlushed: (error: StorageError | null) => void): void;
 }
 
@@ -102,6 +103,7 @@ export class LogWriter {
   publish(log: PartitionLog): void {
     const { state } = log;
     if (state.isClosed) return;
+    this.#owner.appended.add(log);
     if (mustSyncFirst(state)) {
       // The flusher publishes the synced records.
       this.#owner.flush(log, () => {});

@@ -14,7 +14,6 @@
 
 import {
   CorruptDataError,
-  mapSliced,
   memoryShare,
   type Random,
   StorageError,
@@ -32,6 +31,8 @@ import { logDirectoryName } from '../../core/file-names.ts';
 import type { LogEnvironment } from '../../core/log-environment.ts';
 import type { LogSegment } from '../../core/log-segment.ts';
 import type { PartitionLog } from '../../core/partition-log.ts';
+import { preloadRetention } from '../../core/retention.ts';
+import { visitLogs } from '../visit-logs.ts';
 import { hasOverflow } from '../../core/segment-split.ts';
 import { discardSplit, writeSplit } from '../split-segment.ts';
 import { CleanerCheckpoints } from './cleaner-checkpoints.ts';
@@ -409,13 +410,15 @@ export class LogCleaner {
 
   /** Visits the compacted logs that are not being cleaned, and yields to the event loop from time to time. */
   async #forEachFree(visit: (log: PartitionLog) => void): Promise<void> {
-    await mapSliced(this.#owner.clock, this.#owner.logs(), (log) => {
-      if (!log.config.compact || !this.#isCleanable(log)) return;
-      try {
-        visit(log);
-      } catch (error) {
-        this.#onFailure(log, null, error);
-      }
+    const { clock } = this.#owner;
+    await visitLogs(clock, this.#owner.logs(), {
+      isWanted: (log) => log.config.compact && this.#isCleanable(log),
+      preload: (log) => {
+        preloadRetention(log.state);
+        assessLog(log, this.#checkpoints.get(log), clock.nowMs());
+      },
+      visit,
+      onError: (log, error) => this.#onFailure(log, null, error),
     });
   }
 }

@@ -9,6 +9,7 @@
  */
 import { type Clock, ConcurrencyLimit } from '@skarab/base';
 import { findRecord, inspectBatch, needsCodec, type Pause } from '@skarab/records';
+import { whenRead } from '@skarab/storage';
 import { appendRules } from '../../core/append-rules.ts';
 import type { PartitionLog } from '../../core/partition-log.ts';
 import type { Inspection } from '../../core/results.ts';
@@ -88,7 +89,7 @@ export class BatchInspector {
     find: (fromOffset: number) => Found,
   ): Promise<Found | TimestampAndOffset | null> {
     for (let fromOffset = 0; ; ) {
-      const found = find(fromOffset);
+      const found = await whenRead(() => find(fromOffset));
       if (found === null || typeof found === 'number' || found.within === undefined) return found;
       const { batch, matches, maxRecordBytes } = found.within;
       const record = await this.#limit.run(() => findRecord(batch, matches, this.pause, maxRecordBytes));
