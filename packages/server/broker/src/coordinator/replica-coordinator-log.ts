@@ -3,6 +3,7 @@ import { type Clock, nextTurn, StateError, sleep, toBytes } from '@skarab/base';
 import type { PartitionLog } from '@skarab/log';
 import { ErrorCode } from '@skarab/protocol';
 import { iterateBatches, type RecordBatch } from '@skarab/records';
+import { ColdRead, tryReading } from '@skarab/storage';
 import type { ReplicaSet } from '../replica/replica-set.ts';
 import type { AppendedBatch, CoordinatorLog } from './coordinator-log.ts';
 
@@ -61,20 +62,22 @@ export class ReplicaCoordinatorLog implements CoordinatorLog {
     while (offset < partition.log.logEndOffset) {
       // Get the log again for each read, because a move to another log directory may replace the log object.
       const { log } = partition;
-      const read = log.read({
-        startOffset: offset,
-        maxBytes: this.#readBytes,
-        minOneMessage: true,
-        upperBound: 'logEnd',
+      const read = tryReading(() => {
+        const options = { startOffset: offset, maxBytes: this.#readBytes, minOneMessage: true };
+        const { errorCode, records } = log.read({ ...options, upperBound: 'logEnd' });
+        return { errorCode, bytes: toBytes(records) };
       });
+      if (read instanceof ColdRead) {
+        await read.load();
+        continue;
+      }
       if (read.errorCode !== ErrorCode.NONE)
         throw new StateError(`cannot read ${this.topic}-${index} from offset ${offset}`);
       // An empty read ends the loading, because compaction may have removed all records from this offset on.
-      if (read.records.byteLength === 0) break;
+      if (read.bytes.length === 0) break;
 
-      const bytes = toBytes(read.records);
       const previous = offset;
-      for (const batch of iterateBatches(bytes)) {
+      for (const batch of iterateBatches(read.bytes)) {
         offset = batch.nextOffset;
         if (!onBatch(batch, log.highWatermark)) return { highWatermark: log.highWatermark, logEndOffset: offset };
       }

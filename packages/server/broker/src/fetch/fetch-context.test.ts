@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom, ZERO_UUID } from '@skarab/base';
+import type { ReadResult } from '@skarab/log';
 import {
   ErrorCode,
   type FetchRequest,
@@ -9,8 +10,8 @@ import {
   newFetchRequestFetchTopic,
   newFetchRequestForgottenTopic,
 } from '@skarab/protocol';
-import { type FetchContext, resolveFetchContext } from './fetch-context.ts';
-import type { FetchOutcome } from './fetch-session.ts';
+import { failedRead, type PartitionReadResult } from '../replica/partition-read.ts';
+import { resolveFetchContext } from './fetch-context.ts';
 import { FetchSessionCache } from './fetch-session-cache.ts';
 
 const VERSION = 12;
@@ -39,17 +40,22 @@ function cache(slots = 10): FetchSessionCache {
   return new FetchSessionCache(slots, seededRandom(1));
 }
 
-function resolve(sessions: FetchSessionCache, message: FetchRequest, nowMs = 0): FetchContext {
+function resolve(sessions: FetchSessionCache, message: FetchRequest, nowMs = 0) {
   const resolved = resolveFetchContext(message, VERSION, sessions, () => null, nowMs);
   assert.ok('context' in resolved, `error ${JSON.stringify(resolved)}`);
-  return resolved.context;
+  const partitions = resolved.context.partitionsToRead([]);
+  const conclude = (results: readonly PartitionReadResult[]) => {
+    const reads = results.map((result, index) => ({ requested: partitions[index]!, result }));
+    const { sessionId, included } = resolved.context.conclude(reads);
+    return { sessionId, included: reads.map((read) => included.includes(read)) };
+  };
+  return { order: partitions.map(({ partition }) => partition), conclude };
 }
 
-function outcome(highWatermark: number, recordsBytes = 0, errorCode: ErrorCode = ErrorCode.NONE): FetchOutcome {
-  return { errorCode, highWatermark, logStartOffset: 0, recordsBytes, diverging: false, preferredReadReplica: -1 };
+function outcome(highWatermark: number, recordsBytes = 0, errorCode: ErrorCode = ErrorCode.NONE): PartitionReadResult {
+  const read = { records: new Uint8Array(recordsBytes) } as unknown as ReadResult;
+  return { ...failedRead(errorCode), highWatermark, logStartOffset: 0, read };
 }
-
-const order = (context: FetchContext): number[] => context.partitions.map(({ partition }) => partition);
 
 test('returns only changed partitions in a session, and serves partitions that had data last', () => {
   const sessions = cache();
@@ -62,14 +68,14 @@ test('returns only changed partitions in a session, and serves partitions that h
   assert.deepEqual(included, [true, true, true]);
 
   const second = resolve(sessions, request(sessionId, 1, []));
-  assert.deepEqual(order(second), [0, 2, 1]);
+  assert.deepEqual(second.order, [0, 2, 1]);
   assert.deepEqual(second.conclude([outcome(5), outcome(6), outcome(5, 10)]), {
     sessionId,
     included: [false, true, true],
   });
 
   const third = resolve(sessions, request(sessionId, 2, [3], [0]));
-  assert.deepEqual(order(third), [2, 1, 3]);
+  assert.deepEqual(third.order, [2, 1, 3]);
   assert.deepEqual(third.conclude([outcome(6), outcome(5), outcome(-1, 0, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)]), {
     sessionId,
     included: [false, false, true],
@@ -127,7 +133,9 @@ test('creates no session in a full cache until an old one can be evicted', () =>
 
 test('repeats the high watermark after a diverging epoch, since a truncating follower ignores it', () => {
   const sessions = cache();
-  const { sessionId } = resolve(sessions, request(0, 0, [0])).conclude([{ ...outcome(5), diverging: true }]);
+  const { sessionId } = resolve(sessions, request(0, 0, [0])).conclude([
+    { ...outcome(5), diverging: { epoch: 0, endOffset: 0 } },
+  ]);
   assert.deepEqual(resolve(sessions, request(sessionId, 1, [])).conclude([outcome(5)]).included, [true]);
   assert.deepEqual(resolve(sessions, request(sessionId, 2, [])).conclude([outcome(5)]).included, [false]);
 });

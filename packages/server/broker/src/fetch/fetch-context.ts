@@ -8,27 +8,35 @@
  * Source: kafka.server.FetchManager.newContext.
  */
 import { ErrorCode, type FetchRequest } from '@skarab/protocol';
-import type { FetchOutcome, FetchPartition, FetchSession, SessionPartition } from './fetch-session.ts';
+import type { PartitionReadResult } from '../replica/partition-read.ts';
+import type { FetchSession } from './fetch-session.ts';
 import type { FetchSessionCache } from './fetch-session-cache.ts';
+import type { FetchPartition } from './session-partition.ts';
 
 const INITIAL_EPOCH = 0;
 const FINAL_EPOCH = -1;
 /** The first version with topic IDs instead of names. */
 export const FETCH_TOPIC_IDS_VERSION = 13;
 
+export interface PartitionRead {
+  readonly requested: FetchPartition;
+  readonly result: PartitionReadResult;
+}
+
 /** Says which partitions to read for one fetch request, and which session its response belongs to. */
 export interface FetchContext {
-  /** The partitions to read, in the order in which they must be served. */
-  readonly partitions: readonly FetchPartition[];
+  /** Undefined unless the fetch is incremental. A full request gets its new session from `conclude`. */
+  readonly session: FetchSession | undefined;
+  /** See `FetchSession.partitionsToRead`. */
+  partitionsToRead(conditions: readonly unknown[]): readonly FetchPartition[];
   /**
-   * The ID of the existing fetch session, or 0 if there is none. A full request gets its new session from `conclude`.
+   * Decides which session ID and which partitions the response contains. Call this method once for a response. Do not
+   * call it if no response is sent.
    */
-  readonly sessionId: number;
-  /**
-   * Decides which session ID and which partitions the response contains. `outcomes` must have one entry for each of
-   * `partitions`, in the same order. Call this method once for a response. Do not call it if no response is sent.
-   */
-  conclude(outcomes: readonly FetchOutcome[]): { readonly sessionId: number; readonly included: readonly boolean[] };
+  conclude(reads: readonly PartitionRead[]): {
+    readonly sessionId: number;
+    readonly included: readonly PartitionRead[];
+  };
 }
 
 /** Either the context for a fetch request, or the error code with which the whole request fails. */
@@ -90,6 +98,7 @@ function requestedPartitions(request: FetchRequest, usesTopicIds: boolean, nameO
         currentLeaderEpoch: partition.currentLeaderEpoch,
         lastFetchedEpoch: partition.lastFetchedEpoch,
         logStartOffset: Number(partition.logStartOffset),
+        cached: undefined,
       });
     }
   }
@@ -97,7 +106,11 @@ function requestedPartitions(request: FetchRequest, usesTopicIds: boolean, nameO
 }
 
 function sessionless(partitions: readonly FetchPartition[]): FetchContext {
-  return { partitions, sessionId: 0, conclude: (outcomes) => ({ sessionId: 0, included: outcomes.map(() => true) }) };
+  return {
+    session: undefined,
+    partitionsToRead: () => partitions,
+    conclude: (included) => ({ sessionId: 0, included }),
+  };
 }
 
 function full(
@@ -108,36 +121,30 @@ function full(
   nowMs: number,
 ): FetchContext {
   return {
-    partitions: requested,
-    sessionId: 0,
-    conclude: (outcomes) => {
-      const included = outcomes.map(() => true);
+    ...sessionless(requested),
+    conclude: (included) => {
       const session =
         requested.length === 0 ? undefined : cache.maybeCreate(requested.length, usesTopicIds, isFollower, nowMs);
       if (session === undefined) return { sessionId: 0, included };
-      const kept = requested.map((partition) => session.put(partition));
-      kept.forEach((partition, i) => {
-        session.commit(partition, outcomes[i]!);
-      });
+      for (const partition of requested) session.put(partition);
+      for (const { requested, result } of included) session.onSent(requested.cached!, result);
       return { sessionId: session.id, included };
     },
   };
 }
 
 function incremental(session: FetchSession, nameOf: TopicNames): FetchContext {
-  const partitions: SessionPartition[] = [...session.partitions()];
-  if (session.usesTopicIds) for (const partition of partitions) partition.topic = nameOf(partition.topicId);
   return {
-    partitions,
-    sessionId: session.id,
-    conclude: (outcomes) => ({
-      sessionId: session.id,
-      included: partitions.map((partition, i) => {
-        const outcome = outcomes[i]!;
-        const hasChanged = session.hasChanged(partition, outcome);
-        if (hasChanged) session.commit(partition, outcome);
-        return hasChanged;
-      }),
-    }),
+    session,
+    partitionsToRead: (conditions) => {
+      const partitions = session.partitionsToRead(conditions);
+      if (session.usesTopicIds) for (const partition of partitions) partition.topic = nameOf(partition.topicId);
+      return partitions;
+    },
+    conclude: (reads) => {
+      const included = reads.filter(({ requested, result }) => requested.cached!.isNew(result));
+      for (const { requested, result } of included) session.onSent(requested.cached!, result);
+      return { sessionId: session.id, included };
+    },
   };
 }

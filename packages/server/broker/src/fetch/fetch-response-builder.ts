@@ -20,8 +20,8 @@ import {
 } from '@skarab/protocol';
 import { hintLeaders } from '../metadata/leader-hints.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
-import { type PartitionReadResult, sizeOf } from '../replica/partition-read.ts';
-import type { FetchOutcome, FetchPartition } from './fetch-session.ts';
+import type { PartitionReadResult } from '../replica/partition-read.ts';
+import type { FetchPartition } from './session-partition.ts';
 
 interface FetchResponseOptions {
   readonly apiVersion: number;
@@ -53,18 +53,6 @@ const REJECTIONS: ReadonlySet<number> = new Set([
 /** True if the partition was rejected before it was read. */
 export function isRejected({ errorCode }: PartitionReadResult): boolean {
   return REJECTIONS.has(errorCode);
-}
-
-/** Returns the fields of a read result that a fetch session needs. */
-export function outcomeOf(result: PartitionReadResult): FetchOutcome {
-  return {
-    errorCode: result.errorCode,
-    highWatermark: result.highWatermark,
-    logStartOffset: result.logStartOffset,
-    recordsBytes: sizeOf(result),
-    diverging: result.diverging !== undefined,
-    preferredReadReplica: result.preferredReadReplica,
-  };
 }
 
 /** Returns the response to a request that fails as a whole. */

@@ -31,6 +31,7 @@ export class FetchSessionCache {
   }
 
   remove(id: number): void {
+    this.#sessions.get(id)?.close();
     this.#sessions.delete(id);
   }
 
@@ -68,7 +69,7 @@ export class FetchSessionCache {
       }
     }
     if (victim === undefined) return false;
-    this.#sessions.delete(victim.id);
+    this.remove(victim.id);
     this.evictions++;
     return true;
   }

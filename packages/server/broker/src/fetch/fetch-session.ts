@@ -1,61 +1,32 @@
 /**
- * Incremental fetch sessions: the partitions that a client reads, remembered between its requests.
+ * An incremental fetch session: the partitions that a client reads, remembered between its requests.
  *
- * Partitions are kept in the order in which they are served. A partition that has returned data moves to the end, so
- * that no partition starves. Each request advances the session's epoch by one. Source: KIP-227,
- * kafka.server.FetchSession.
+ * A fetch reads only the active partitions, so its cost does not depend on the number of idle ones. A partition that
+ * has returned data is served last from then on, so that no partition starves. Each request advances the session's
+ * epoch by one. Source: KIP-227, kafka.server.FetchSession.
  */
-import { ErrorCode } from '@skarab/protocol';
+import type { FetchWatcher } from '../replica/fetch-watchers.ts';
+import { type PartitionReadResult, sizeOf } from '../replica/partition-read.ts';
+import { type FetchPartition, SessionPartition } from './session-partition.ts';
 
-/** One partition of a fetch request, with the client's fetch parameters for it. */
-export interface FetchPartition {
-  readonly topicId: string;
-  /** Null if the topic ID is unknown. */
-  topic: string | null;
-  readonly partition: number;
-  fetchOffset: number;
-  maxBytes: number;
-  /** The leader epoch that the client knows, or -1 if the client did not send one. */
-  currentLeaderEpoch: number;
-  lastFetchedEpoch: number;
-  logStartOffset: number;
-}
-
-/** A partition in a fetch session, and the offsets that the broker last sent to the client for it. */
-export interface SessionPartition extends FetchPartition {
-  readonly key: string;
-  sentHighWatermark: number;
-  sentLogStartOffset: number;
-}
-
-/** The fields of a read result that a session uses to decide whether to include the partition in the response. */
-export interface FetchOutcome {
-  readonly errorCode: ErrorCode;
-  readonly highWatermark: number;
-  readonly logStartOffset: number;
-  readonly recordsBytes: number;
-  readonly diverging: boolean;
-  readonly preferredReadReplica: number;
-}
+type PartitionId = Pick<FetchPartition, 'topicId' | 'topic' | 'partition'>;
 
 const MAX_EPOCH = 0x7fffffff;
-
-/**
- * Returns the key of a partition in a session. The key uses the topic ID or the topic name, whichever the client's
- * request uses.
- */
-function sessionKey(usesTopicIds: boolean, partition: Pick<FetchPartition, 'topicId' | 'topic' | 'partition'>): string {
-  return `${usesTopicIds ? partition.topicId : partition.topic}\u0000${partition.partition}`;
-}
 
 export class FetchSession {
   readonly id: number;
   readonly usesTopicIds: boolean;
   readonly isFollower: boolean;
   readonly createdMs: number;
-  readonly #partitions = new Map<string, SessionPartition>();
+  /** The partitions that are not idle. */
+  readonly active = new Set<SessionPartition>();
+  /** The fetch that is notified when an idle partition becomes readable. */
+  waiter: FetchWatcher | undefined;
   lastUsedMs: number;
   epoch = 1;
+  readonly #partitions = new Map<string, SessionPartition>();
+  #lastRank = 0;
+  #conditions: readonly unknown[] = [];
 
   constructor(id: number, usesTopicIds: boolean, isFollower: boolean, nowMs: number) {
     this.id = id;
@@ -70,57 +41,43 @@ export class FetchSession {
     return this.#partitions.size;
   }
 
-  /** Returns the session's partitions, in the order in which they must be served. */
-  partitions(): Iterable<SessionPartition> {
-    return this.#partitions.values();
+  /**
+   * Returns the partitions to read, in the order in which they must be served. `conditions` are the values on which all
+   * reads depend, such as the ACLs. If one of them has changed, the idle partitions are read too.
+   */
+  partitionsToRead(conditions: readonly unknown[]): FetchPartition[] {
+    if (conditions.some((value, index) => value !== this.#conditions[index])) {
+      this.#conditions = conditions;
+      for (const partition of this.#partitions.values()) partition.onChanged();
+    }
+    for (const partition of this.active) partition.unwatch();
+    return [...this.active].sort((a, b) => a.rank - b.rank).map(({ requested }) => requested);
   }
 
   /** Adds a partition to the session, or updates it. An updated partition keeps its position in the serving order. */
-  put(partition: FetchPartition): SessionPartition {
-    const key = sessionKey(this.usesTopicIds, partition);
-    const known = this.#partitions.get(key);
-    if (known === undefined) {
-      const added = { ...partition, key, sentHighWatermark: -1, sentLogStartOffset: -1 };
-      this.#partitions.set(key, added);
-      return added;
+  put(requested: FetchPartition): SessionPartition {
+    const key = this.#keyOf(requested);
+    let partition = this.#partitions.get(key);
+    if (partition === undefined) {
+      partition = new SessionPartition(this, requested, ++this.#lastRank);
+      this.#partitions.set(key, partition);
     }
-    known.topic = partition.topic ?? known.topic;
-    known.fetchOffset = partition.fetchOffset;
-    known.maxBytes = partition.maxBytes;
-    known.currentLeaderEpoch = partition.currentLeaderEpoch;
-    known.lastFetchedEpoch = partition.lastFetchedEpoch;
-    known.logStartOffset = partition.logStartOffset;
-    return known;
+    partition.requested = requested;
+    requested.cached = partition;
+    partition.onChanged();
+    return partition;
   }
 
-  forget(partition: Pick<FetchPartition, 'topicId' | 'topic' | 'partition'>): void {
-    this.#partitions.delete(sessionKey(this.usesTopicIds, partition));
+  forget(partition: PartitionId): void {
+    const key = this.#keyOf(partition);
+    this.#partitions.get(key)?.close();
+    this.#partitions.delete(key);
   }
 
-  /** True if an incremental response must contain the partition. */
-  hasChanged(partition: SessionPartition, outcome: FetchOutcome): boolean {
-    return (
-      outcome.recordsBytes > 0 ||
-      outcome.errorCode !== ErrorCode.NONE ||
-      outcome.diverging ||
-      outcome.preferredReadReplica !== -1 ||
-      partition.sentHighWatermark !== outcome.highWatermark ||
-      partition.sentLogStartOffset !== outcome.logStartOffset
-    );
-  }
-
-  /**
-   * Records the offsets that are being sent to the client for a partition. If the partition returned records, moves it
-   * to the end of the serving order.
-   */
-  commit(partition: SessionPartition, outcome: FetchOutcome): void {
-    // A follower that gets a diverging epoch truncates its log and ignores the offsets in the response. So the session
-    // must send those offsets again.
-    const isApplied = outcome.errorCode === ErrorCode.NONE && !outcome.diverging;
-    partition.sentHighWatermark = isApplied ? outcome.highWatermark : -1;
-    partition.sentLogStartOffset = outcome.logStartOffset;
-    if (outcome.recordsBytes === 0) return;
-    if (this.#partitions.delete(partition.key)) this.#partitions.set(partition.key, partition);
+  /** Records that a result is being sent to the client. */
+  onSent(partition: SessionPartition, result: PartitionReadResult): void {
+    partition.onSent(result);
+    if (sizeOf(result) > 0) partition.rank = ++this.#lastRank;
   }
 
   /**
@@ -128,5 +85,16 @@ export class FetchSession {
    */
   advanceEpoch(): void {
     this.epoch = this.epoch === MAX_EPOCH ? 1 : this.epoch + 1;
+  }
+
+  /** A waiting fetch gets an empty response, after which its client opens a new session. */
+  close(): void {
+    for (const partition of this.#partitions.values()) partition.close();
+    this.#partitions.clear();
+    this.waiter?.onReadable(Number.POSITIVE_INFINITY);
+  }
+
+  #keyOf({ topicId, topic, partition }: PartitionId): string {
+    return `${this.usesTopicIds ? topicId : topic}\u0000${partition}`;
   }
 }

@@ -90,6 +90,11 @@ export class FetcherHost {
     this.#fetcher.remove(partition);
   }
 
+  onLogChanged(partition: Partition): void {
+    this.#fetcher.onLogChanged(partition);
+    this.wake();
+  }
+
   /** Wakes the fetcher if it is waiting, so that it checks again for partitions to fetch. */
   wake(): void {
     this.#wake?.();

@@ -60,10 +60,10 @@ export class FetcherManager implements FollowerFetchers {
     this.#fetchers.delete(key);
   }
 
-  /** Call after a followed partition has written its staged records. */
-  onWritten(partition: Partition): void {
+  /** Call after a followed partition has written its staged records, or has removed records. */
+  onLogChanged(partition: Partition): void {
     const key = this.#fetcherOf.get(partition);
-    if (key !== undefined) this.#fetchers.get(key)?.wake();
+    if (key !== undefined) this.#fetchers.get(key)?.onLogChanged(partition);
   }
 
   /** Reassigns all partitions after `num.replica.fetchers` has changed. */

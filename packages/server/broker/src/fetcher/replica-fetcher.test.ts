@@ -474,3 +474,20 @@ test('a partition without epochs that is added during a background write is trun
   follower.log.state.unfinishedWrites = 0;
   assert.deepEqual([fetcher.next(0).kind, follower.log.stagedEndOffset], ['fetch', 0]);
 });
+
+test('does not look at an idle partition until its log changes', async (t) => {
+  const scene = new Scene();
+  const { fetcher, follower } = scene;
+  scene.leader.write('<a>', '<b>');
+  for (let round = 0; round < 5; round++) fetcher.onResponse(scene.serve(fetcher.next(0)), 0);
+  fetcher.next(0);
+  const visits = t.mock.getter(Partition.prototype, 'durableLogStartOffset');
+  fetcher.next(0);
+  assert.equal(visits.mock.callCount(), 0);
+
+  follower.log.maybeIncrementLogStartOffset(1);
+  fetcher.onLogChanged(follower.partition);
+  await Promise.resolve(fetcher.next(0));
+  const step = fetcher.next(0);
+  assert.equal(step.kind === 'fetch' && step.request.topics[0]?.partitions[0]?.logStartOffset, 1n);
+});

@@ -118,13 +118,10 @@ const MISSING_RIGHT =
 export class ReplicaFetcher {
   readonly #options: ReplicaFetcherOptions;
   readonly #session = new FetchSessionHandler();
-  /**
-   * The followed partitions, in the order in which they are fetched. A partition that has returned data moves to the
-   * end.
-   */
   readonly #followed = new Map<string, FollowedPartition>();
+  /** The keys of the partitions that the next request must look at. All others are fetched as in the last request. */
+  readonly #active = new Set<string>();
   #nextDenialMs = Number.NEGATIVE_INFINITY;
-  #requested: ReadonlyMap<string, FetchPosition> = new Map();
   /**
    * The partitions to which the last response appended records. The next request waits until these records are written,
    * but no longer than `untilMs`.
@@ -146,7 +143,7 @@ export class ReplicaFetcher {
   add(partition: Partition): void {
     const key = keyOf(partition.topicId, partition.index);
     const { leaderEpoch, log } = partition;
-    const known = this.#followed.get(key);
+    const known = this.#activate(key);
     if (known?.partition === partition && known.leaderEpoch === leaderEpoch) return;
 
     const followed = {
@@ -163,7 +160,6 @@ export class ReplicaFetcher {
       rejectedBytes: 0,
     };
 
-    this.#followed.delete(key);
     this.#followed.set(key, followed);
     this.#writing = undefined;
     this.#prepare(key, followed);
@@ -187,7 +183,18 @@ export class ReplicaFetcher {
   }
 
   remove(partition: Partition): void {
+    this.onLogChanged(partition);
     this.#followed.delete(keyOf(partition.topicId, partition.index));
+  }
+
+  onLogChanged({ topicId, index }: Partition): void {
+    this.#activate(keyOf(topicId, index));
+  }
+
+  /** Returns a partition in order to change it. */
+  #activate(key: string): FollowedPartition | undefined {
+    this.#active.add(key);
+    return this.#followed.get(key);
   }
 
   /** The largest lag of all partitions. */
@@ -204,28 +211,45 @@ export class ReplicaFetcher {
       return { kind: 'wait', untilMs: writing.untilMs };
 
     this.#writing = undefined;
-    for (const [key, followed] of this.#followed) if (!followed.isPrepared) this.#prepare(key, followed);
-    const wanted = new Map<string, FetchPosition>();
+    const changes = new Map<string, FetchPosition | undefined>();
     let untilMs: number | undefined;
-    const { quota, backoffMs } = this.#options;
 
-    for (const [key, followed] of this.#followed) {
-      const { partition, lag, isSuspended } = followed;
-      if (isSuspended) continue;
-      // The lag is unknown after each leader change. Unlike Kafka, check the ISR too: the leader waits for its members,
-      // so throttling one would block all writes with acks=all.
-      const isThrottled =
-        lag !== 0 && !partition.isInIsr && quota.shouldThrottle(partition.topic, partition.index, nowMs);
-      const delayedUntilMs = isThrottled ? nowMs + backoffMs() : followed.delayedUntilMs;
-      if (delayedUntilMs > nowMs) untilMs = Math.min(untilMs ?? delayedUntilMs, delayedUntilMs);
-      else if (isUnwritten(followed)) untilMs = Math.min(untilMs ?? Number.POSITIVE_INFINITY, nowMs + WRITE_CHECK_MS);
-      else wanted.set(key, this.#positionOf(followed));
+    for (const key of this.#active) {
+      const known = this.#followed.get(key);
+      if (known?.isPrepared === false) this.#prepare(key, known);
+      const followed = this.#followed.get(key);
+      changes.set(key, undefined);
+      if (followed === undefined) this.#active.delete(key);
+      if (followed === undefined || followed.isSuspended) continue;
+
+      const fetchableMs = this.#fetchableMs(followed, nowMs);
+      if (fetchableMs > nowMs) untilMs = Math.min(untilMs ?? fetchableMs, fetchableMs);
+      else {
+        const position = this.#positionOf(followed);
+        changes.set(key, position);
+        if (this.#isSettled(followed, position)) this.#active.delete(key);
+      }
     }
 
-    const request = this.#session.build(wanted);
-    if (request === undefined) return { kind: 'wait', untilMs };
-    this.#requested = wanted;
-    return { kind: 'fetch', request, untilMs };
+    const request = this.#session.next(changes);
+    return request === undefined ? { kind: 'wait', untilMs } : { kind: 'fetch', request, untilMs };
+  }
+
+  /** Nothing reports that a log start offset is durable, that a disk has room again, or that a quota is exceeded. */
+  #isSettled({ partition, rejectedBytes, lag }: FollowedPartition, { logStartOffset }: FetchPosition): boolean {
+    if (logStartOffset !== partition.log.logStartOffset || rejectedBytes > 0) return false;
+    return lag === 0 || !this.#options.quota.isThrottled(partition.topic, partition.index);
+  }
+
+  /** Returns the time from which a partition may be fetched, or at which to check that again. */
+  #fetchableMs(followed: FollowedPartition, nowMs: number): number {
+    const { quota, backoffMs } = this.#options;
+    const { partition, lag, delayedUntilMs } = followed;
+    // The lag is unknown after each leader change. Unlike Kafka, check the ISR too: the leader waits for its members,
+    // so throttling one would block all writes with acks=all.
+    if (lag !== 0 && !partition.isInIsr && quota.shouldThrottle(partition.topic, partition.index, nowMs))
+      return nowMs + backoffMs();
+    return delayedUntilMs <= nowMs && isUnwritten(followed) ? nowMs + WRITE_CHECK_MS : delayedUntilMs;
   }
 
   /**
@@ -233,7 +257,7 @@ export class ReplicaFetcher {
    */
   onFailure(nowMs: number): void {
     this.#session.onFailure();
-    for (const followed of this.#followed.values()) this.#delay(followed, nowMs, this.#options.backoffMs());
+    for (const key of this.#followed.keys()) this.#delay(this.#activate(key)!, nowMs, this.#options.backoffMs());
   }
 
   /**
@@ -304,7 +328,7 @@ export class ReplicaFetcher {
 
   /** Leaves a partition out of the requests until the returned function is called. */
   suspend({ partition, leaderEpoch }: OutOfRange): () => void {
-    const followed = this.#followed.get(keyOf(partition.topicId, partition.index));
+    const followed = this.#activate(keyOf(partition.topicId, partition.index));
     if (followed?.leaderEpoch !== leaderEpoch) return () => {};
     followed.isSuspended = true;
     return () => {
@@ -318,7 +342,7 @@ export class ReplicaFetcher {
    */
   onLeaderBounds({ partition, leaderEpoch }: OutOfRange, bounds: LeaderBounds | ErrorCode, nowMs: number): void {
     const key = keyOf(partition.topicId, partition.index);
-    const followed = this.#followed.get(key);
+    const followed = this.#activate(key);
     if (followed?.partition !== partition || followed.leaderEpoch !== leaderEpoch) return;
     if (typeof bounds === 'number') {
       this.#onError(key, followed, bounds, nowMs);
@@ -368,8 +392,8 @@ export class ReplicaFetcher {
    * sent.
    */
   #current(key: string, nowMs: number): FollowedPartition | undefined {
-    const followed = this.#followed.get(key);
-    const requested = this.#requested.get(key);
+    const followed = this.#activate(key);
+    const requested = this.#session.positionOf(key);
     if (followed === undefined || requested === undefined || followed.delayedUntilMs > nowMs) return undefined;
     if (requested.fetchOffset === followed.fetchOffset && requested.currentLeaderEpoch === followed.leaderEpoch)
       return followed;
@@ -415,8 +439,6 @@ export class ReplicaFetcher {
 
     followed.fetchOffset = result.lastOffset + 1;
     if (result.lastLeaderEpoch >= 0) followed.lastFetchedEpoch = result.lastLeaderEpoch;
-    this.#followed.delete(key);
-    this.#followed.set(key, followed);
     return true;
   }
 

@@ -10,8 +10,6 @@
  * already have enough data. A delayed fetch always re-reads before it responds. A consumer above consumer_byte_rate
  * gets no records and is throttled (KIP-13, KIP-219).
  */
-import { type Clock, finishInTurns, finishNow, type Steps } from '@skarab/base';
-import type { UpperBound } from '@skarab/log';
 import {
   ApiError,
   ErrorCode,
@@ -23,40 +21,21 @@ import {
 import { CLUSTER_NAME } from '@skarab/security';
 import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
-import { FETCH_TOPIC_IDS_VERSION, type FetchContext, resolveFetchContext } from '../fetch/fetch-context.ts';
-import { FetchResponseBuilder, failedFetch, isRejected, outcomeOf } from '../fetch/fetch-response-builder.ts';
-import type { FetchPartition } from '../fetch/fetch-session.ts';
+import { type FetchContext, type PartitionRead, resolveFetchContext } from '../fetch/fetch-context.ts';
+import { FetchReader, type FetchReaderDependencies, READ_COMMITTED, replicaIdOf } from '../fetch/fetch-reader.ts';
+import { FetchResponseBuilder, failedFetch, isRejected } from '../fetch/fetch-response-builder.ts';
 import type { FetchSessionCache } from '../fetch/fetch-session-cache.ts';
 import { RemoteWait } from '../fetch/remote-wait.ts';
-import type { MetadataCache } from '../metadata/metadata-cache.ts';
+import type { FetchPartition } from '../fetch/session-partition.ts';
 import type { ClientQuotas } from '../quota/client-quotas.ts';
 import type { FetchWatcher } from '../replica/fetch-watchers.ts';
 import type { Partition } from '../replica/partition.ts';
-import {
-  failedRead,
-  type PartitionReadResult,
-  type ReadingFollower,
-  readElsewhere,
-  releaseRecords,
-  sizeOf,
-  withoutRecords,
-} from '../replica/partition-read.ts';
+import { type PartitionReadResult, releaseRecords, sizeOf } from '../replica/partition-read.ts';
 import type { ParkedOperation, Purgatory } from '../replica/purgatory.ts';
-import { preferredReadReplica, type ReplicaSelector } from '../replica/replica-selector.ts';
-import type { ReplicaSet } from '../replica/replica-set.ts';
-import type { ReplicationQuota } from '../replica/replication-quota.ts';
 
-interface FetchDependencies {
-  readonly metadata: MetadataCache;
-  readonly replicas: ReplicaSet;
+interface FetchDependencies extends FetchReaderDependencies {
   readonly purgatory: Purgatory;
   readonly sessions: FetchSessionCache;
-  readonly clock: Clock;
-  readonly nodeId: number;
-  /** `replica.selector.class`; undefined if consumers read from leaders only. */
-  readonly selectReplica: ReplicaSelector | undefined;
-  /** Limits the rate at which throttled followers are served (KIP-73). */
-  readonly quota: ReplicationQuota;
   readonly quotas: ClientQuotas;
   /** `fetch.max.bytes` of the broker. */
   readonly maxBytes: () => number;
@@ -64,37 +43,7 @@ interface FetchDependencies {
   readonly remoteWaitMs: () => number;
 }
 
-/**
- * How much may still be read from a partition, after subtracting what the request has read from its earlier partitions.
- */
-interface ReadLimits {
-  readonly budget: number;
-  readonly minOneMessage: boolean;
-  readonly mayReadRemote: boolean;
-  readonly isFirstRead: boolean;
-}
-
 const READ_UNCOMMITTED = 0;
-const READ_COMMITTED = 1;
-/** The first version in which consumers can read from followers. */
-const RACK_VERSION = 11;
-/** The number of partitions to read before yielding to the event loop. */
-const PARTITIONS_PER_SLICE = 500;
-/**
- * The maximum number of partitions with records in one response. A follower that had to append to more partitions at
- * once would block its event loop for too long.
- */
-const MAX_PARTITIONS_WITH_RECORDS = 500;
-/**
- * Small reads at the start of a response are copied into memory, up to about this total size. The remaining records are
- * sent directly from the segment files, so a slow client costs no memory.
- */
-const MAX_COPIED_BYTES = 128 * 1024;
-/**
- * One fetch reads at most about this much from remote storage, so that several fetches fit into the memory budget for
- * remote reads.
- */
-const MAX_REMOTE_BYTES = 16 << 20;
 
 /**
  * Code path: fetch, step 4 — resolves the session and reads each partition under a shared byte budget; responds or
@@ -129,15 +78,15 @@ class FetchCall implements FetchWatcher {
   readonly #context: RequestContext;
   readonly #request: FetchRequest;
   readonly #fetch: FetchContext;
-  readonly #replicaId: number;
+  readonly #reader: FetchReader;
   readonly #isFollower: boolean;
-  readonly #fromLeaderOnly: boolean;
   readonly #hasQuota: boolean;
-  readonly #upperBound: UpperBound;
-  readonly #maxBytes: number;
   readonly #minBytes: number;
   #readableBytes = 0;
-  #watched: Partition[] = [];
+  /** The replica of each of the first reads, if it is watched. */
+  #watched: (Partition | undefined)[] = [];
+  /** The partitions for which a remote authorizer has decided. */
+  #decided: readonly FetchPartition[] | undefined;
   #parked: ParkedOperation | undefined;
   #remoteWait: RemoteWait | undefined;
   /**
@@ -152,18 +101,12 @@ class FetchCall implements FetchWatcher {
     this.#context = context;
     this.#request = request;
     this.#fetch = fetch;
-    this.#replicaId = replicaIdOf(request);
-    this.#isFollower = this.#replicaId >= 0;
-    this.#fromLeaderOnly = this.#isFollower || context.apiVersion < RACK_VERSION;
-    this.#upperBound = this.#isFollower
-      ? 'logEnd'
-      : request.isolationLevel === READ_COMMITTED
-        ? 'lastStable'
-        : 'highWatermark';
+    this.#isFollower = replicaIdOf(request) >= 0;
     this.#hasQuota = !this.#isFollower && !context.isLocal && deps.quotas.isEnabled;
     const quotaBytes = this.#hasQuota ? deps.quotas.maxFetchBytes(context) : Number.POSITIVE_INFINITY;
-    this.#maxBytes = Math.min(request.maxBytes, deps.maxBytes(), quotaBytes);
-    this.#minBytes = Math.min(request.minBytes, this.#maxBytes);
+    const maxBytes = Math.min(request.maxBytes, deps.maxBytes(), quotaBytes);
+    this.#minBytes = Math.min(request.minBytes, maxBytes);
+    this.#reader = new FetchReader(deps, context, request, maxBytes);
   }
 
   run(): FetchResponse | Promise<FetchResponse> {
@@ -175,39 +118,49 @@ class FetchCall implements FetchWatcher {
 
   #whenDecided(): Promise<void> | undefined {
     if (this.#isFollower) return this.#context.whenDecided('CLUSTER_ACTION', 'CLUSTER', () => [CLUSTER_NAME]);
-    return this.#context.whenDecided('READ', 'TOPIC', () => this.#fetch.partitions.flatMap(({ topic }) => topic ?? []));
+    const partitions = this.#partitions();
+    this.#decided = partitions;
+    return this.#context.whenDecided('READ', 'TOPIC', () => partitions.flatMap(({ topic }) => topic ?? []));
+  }
+
+  #partitions(): readonly FetchPartition[] {
+    return this.#decided ?? this.#fetch.partitionsToRead(this.#reader.conditions);
   }
 
   #run(): FetchResponse | Promise<FetchResponse> {
-    if (this.#fetch.partitions.length > PARTITIONS_PER_SLICE) return this.#runInSlices();
-    const results = finishNow(this.#readAll(true));
-    if (this.#isEnough(results)) return this.#respond(results);
-    this.#watch();
-    return this.#park(results);
+    const { session } = this.#fetch;
+    if (session !== undefined) session.waiter = this;
+    return this.#read(true, (reads) => (this.#isEnough(reads) ? this.#respond(reads) : this.#park(reads)));
   }
 
-  /**
-   * Like `#run`, but yields to the event loop while it reads. It watches the partitions before it reads them, because
-   * they can change during the read.
-   */
-  async #runInSlices(): Promise<FetchResponse> {
-    this.#watch();
-    try {
-      const results = await finishInTurns(this.#readAll(true), this.#deps.clock);
-      if (!this.#isEnough(results)) return this.#park(results);
-      this.#unwatch();
-      return this.#respond(results);
-    } catch (error) {
-      this.#unwatch();
-      throw error;
-    }
+  /** Reads the partitions, and calls `onRead`. That happens synchronously unless the reader has to wait. */
+  #read(
+    isFirstRead: boolean,
+    onRead: (reads: readonly PartitionRead[]) => FetchResponse | Promise<FetchResponse>,
+  ): FetchResponse | Promise<FetchResponse> {
+    const reads: PartitionRead[] = [];
+    const waits = this.#reader.readAll(this.#partitions(), isFirstRead, reads);
+    const resume = (): FetchResponse | Promise<FetchResponse> => {
+      try {
+        const wait = waits.next();
+        if (wait.done === true) return onRead(reads);
+        // The partitions that have been read can change during the wait.
+        if (isFirstRead) this.#watch(reads);
+        return wait.value.then(resume);
+      } catch (error) {
+        this.#unwatch();
+        throw error;
+      }
+    };
+    return resume();
   }
 
-  #isEnough(results: readonly PartitionReadResult[]): boolean {
+  #isEnough(reads: readonly PartitionRead[]): boolean {
     let bytes = 0;
-    let mustRespond = results.every(isRejected);
+    const hasIdle = reads.length < (this.#fetch.session?.size ?? 0);
+    let mustRespond = !hasIdle && reads.every(({ result }) => isRejected(result));
     let waitsForRemote = false;
-    for (const result of results) {
+    for (const { result } of reads) {
       bytes += sizeOf(result);
       const isError = result.errorCode !== ErrorCode.NONE && !isRejected(result);
       if (isError || result.diverging !== undefined || result.preferredReadReplica >= 0) mustRespond = true;
@@ -220,38 +173,38 @@ class FetchCall implements FetchWatcher {
     return mustRespond || this.#request.maxWaitMs <= 0 || bytes >= this.#minBytes;
   }
 
-  #watch(): void {
-    for (const { topic, partition } of this.#fetch.partitions) {
-      const local = topic === null ? undefined : this.#deps.replicas.get(topic, partition);
-      if (local === undefined || this.#isThrottled(local)) continue;
+  /**
+   * Leaves out the partitions that are read from remote storage. Otherwise any append to one of them would complete the
+   * fetch before the remote read ends, and the response would be empty.
+   */
+  #watch(reads: readonly PartitionRead[]): void {
+    for (const {
+      requested: { topic, partition },
+      result,
+    } of reads.slice(this.#watched.length)) {
+      const local =
+        topic === null || result.remote !== undefined ? undefined : this.#deps.replicas.get(topic, partition);
       this.#watched.push(local);
-      local.watchers.add(this, this.#isFollower);
+      if (local !== undefined && !this.#reader.isThrottled(local)) local.watchers.add(this, this.#isFollower);
     }
   }
 
   #unwatch(): void {
-    for (const partition of this.#watched) partition.watchers.remove(this);
+    const { session } = this.#fetch;
+    if (session?.waiter === this) session.waiter = undefined;
+    for (const partition of this.#watched) partition?.watchers.remove(this);
     this.#watched = [];
     this.#remoteWait?.cancel();
   }
 
-  /**
-   * Stops watching the partitions that are read from remote storage. Otherwise any append to one of them would complete
-   * the fetch before the remote read ends, and the response would be empty.
-   */
-  #unwatchRemote(results: readonly PartitionReadResult[]): void {
-    let index = 0;
-    for (const { topic, partition } of this.#fetch.partitions)
-      if (results[index++]?.remote !== undefined) this.#deps.replicas.get(topic!, partition)?.watchers.remove(this);
-  }
-
-  /** Parks the request and releases `results`. The partitions are read again when the request completes. */
-  #park(results: readonly PartitionReadResult[]): Promise<FetchResponse> {
+  /** Parks the request and releases `reads`. The partitions are read again when the request completes. */
+  #park(reads: readonly PartitionRead[]): Promise<FetchResponse> {
+    const results = reads.map(({ result }) => result);
     for (const result of results) releaseRecords(result);
+    this.#watch(reads);
     const { promise, resolve } = Promise.withResolvers<FetchResponse>();
     this.#resolve = resolve;
     this.#remoteWait = RemoteWait.of(results, () => this.#forceComplete());
-    if (this.#remoteWait !== undefined) this.#unwatchRemote(results);
     const waitMs = this.#remoteWait === undefined ? this.#request.maxWaitMs : this.#deps.remoteWaitMs();
     this.#parked = this.#deps.purgatory.park(waitMs, () => resolve(this.#complete()));
     if (this.#mustComplete) this.#forceComplete();
@@ -284,147 +237,47 @@ class FetchCall implements FetchWatcher {
 
   #complete(): FetchResponse | Promise<FetchResponse> {
     this.#unwatch();
-    const reading = this.#readAll(false);
-    if (this.#fetch.partitions.length <= PARTITIONS_PER_SLICE) return this.#respond(finishNow(reading));
-    return finishInTurns(reading, this.#deps.clock).then((results) => this.#respond(results));
+    return this.#read(false, (reads) => this.#respond(reads));
   }
 
-  /** Reads the partitions in order under a shared byte budget, one slice at a time. */
-  *#readAll(isFirstRead: boolean): Steps<PartitionReadResult[]> {
-    let budget = this.#maxBytes;
-    let remoteBudget = Math.min(budget, MAX_REMOTE_BYTES);
-    let withRecords = 0;
-    const results: PartitionReadResult[] = [];
-
-    for (const requested of this.#fetch.partitions) {
-      const result = this.#read(requested, {
-        budget,
-        minOneMessage: withRecords === 0,
-        mayReadRemote: remoteBudget >= 0,
-        isFirstRead,
-      });
-      if (result.remote !== undefined) remoteBudget -= Math.max(1, requested.maxBytes);
-
-      const size = sizeOf(result);
-      if (size > 0) withRecords++;
-      budget = withRecords === MAX_PARTITIONS_WITH_RECORDS ? 0 : Math.max(0, budget - size);
-      results.push(result);
-      if (results.length % PARTITIONS_PER_SLICE === 0) yield;
-    }
-
-    return results;
-  }
-
-  #read(
-    requested: FetchPartition,
-    { budget, minOneMessage, mayReadRemote, isFirstRead }: ReadLimits,
-  ): PartitionReadResult {
-    const { metadata, replicas } = this.#deps;
-    if (requested.topic === null) return failedRead(ErrorCode.UNKNOWN_TOPIC_ID);
-
-    const mayRead = this.#isFollower
-      ? this.#context.isAuthorizedForCluster('CLUSTER_ACTION')
-      : this.#context.isAuthorized('READ', 'TOPIC', requested.topic);
-    if (!mayRead) return failedRead(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-    if (metadata.topic(requested.topic)?.partitions[requested.partition] === undefined)
-      return failedRead(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-
-    const partition = replicas.get(requested.topic, requested.partition);
-    if (partition === undefined) return failedRead(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    if (this.#context.apiVersion >= FETCH_TOPIC_IDS_VERSION && requested.topicId !== partition.topicId) {
-      return failedRead(ErrorCode.INCONSISTENT_TOPIC_ID);
-    }
-
-    if (requested.maxBytes < 0 || budget < 0) return failedRead(ErrorCode.UNKNOWN_SERVER_ERROR);
-    const elsewhere = this.#preferredReadReplica(partition, requested);
-    if (elsewhere !== undefined) return readElsewhere(partition.log, elsewhere);
-
-    const result = partition.read({
-      fetchOffset: requested.fetchOffset,
-      maxBytes: Math.min(requested.maxBytes, budget),
-      minOneMessage,
-      mayReadRemote,
-      mayCopy: this.#maxBytes - budget < MAX_COPIED_BYTES,
-      upperBound: this.#upperBound,
-      currentLeaderEpoch: requested.currentLeaderEpoch,
-      lastFetchedEpoch: requested.lastFetchedEpoch,
-      fromLeaderOnly: this.#fromLeaderOnly,
-      follower: this.#isFollower ? this.#follower(requested, isFirstRead) : undefined,
-    });
-    return this.#isThrottled(partition) ? withoutRecords(result) : result;
-  }
-
-  /**
-   * Returns whether replication throttling (KIP-73) withholds this partition's records from the follower. That is the
-   * case if all of these hold:
-   * - The replica is throttled.
-   * - The follower is out of sync.
-   * - The replication quota is exceeded.
-   */
-  #isThrottled(partition: Partition): boolean {
-    if (!this.#isFollower || partition.leadership?.isr.includes(this.#replicaId) === true) return false;
-    const { quota, clock } = this.#deps;
-    return quota.shouldThrottle(partition.topic, partition.index, clock.monotonicMs());
-  }
-
-  /** KIP-392: returns the follower from which the consumer should read instead, or undefined. */
-  #preferredReadReplica(partition: Partition, requested: FetchPartition): number | undefined {
-    const { selectReplica, metadata, clock, nodeId } = this.#deps;
-    if (selectReplica === undefined || this.#fromLeaderOnly) return undefined;
-    if (partition.checkLeaderEpoch(requested.currentLeaderEpoch) !== ErrorCode.NONE) return undefined;
-    const selection = {
-      select: selectReplica,
-      rackOf: (id: number) => metadata.endpoint(id, this.#context.listenerName)?.rack,
-      nowMs: () => clock.monotonicMs(),
-    };
-    return preferredReadReplica(partition, selection, nodeId, this.#request.rackId, requested.fetchOffset);
-  }
-
-  #follower({ logStartOffset, maxBytes }: FetchPartition, isFirstRead: boolean): ReadingFollower {
-    const brokerEpoch = Number(this.#request.replicaState.replicaEpoch);
-    return { replicaId: this.#replicaId, brokerEpoch, logStartOffset, isFirstRead, isFull: maxBytes === 0 };
-  }
-
-  #respond(results: readonly PartitionReadResult[]): FetchResponse {
-    const { partitions } = this.#fetch;
-    const throttleTimeMs = this.#hasQuota ? this.#throttleMs(results) : 0;
+  #respond(reads: readonly PartitionRead[]): FetchResponse {
+    this.#unwatch();
+    const throttleTimeMs = this.#hasQuota ? this.#throttleMs(reads) : 0;
     if (throttleTimeMs > 0) {
-      for (const result of results) releaseRecords(result);
-      return newFetchResponse({ sessionId: this.#fetch.sessionId, throttleTimeMs });
+      for (const { result } of reads) releaseRecords(result);
+      return newFetchResponse({ sessionId: this.#fetch.session?.id ?? 0, throttleTimeMs });
     }
 
-    const { sessionId, included } = this.#fetch.conclude(results.map(outcomeOf));
+    const { sessionId, included } = this.#fetch.conclude(reads);
     const builder = this.#newBuilder(sessionId);
-    const rejected: number[] = [];
-
-    results.forEach((result, i) => {
-      if (included[i] !== true) releaseRecords(result);
-      else if (isRejected(result)) rejected.push(i);
-      else {
-        this.#count(partitions[i]!, result);
-        builder.add(partitions[i]!, result);
-      }
-    });
-    for (const i of rejected) builder.add(partitions[i]!, results[i]!);
-
+    for (const { requested, result } of included) {
+      this.#count(requested, result);
+      if (!isRejected(result)) builder.add(requested, result);
+    }
+    for (const { requested, result } of included) if (isRejected(result)) builder.add(requested, result);
     return builder.build();
   }
 
   #newBuilder(sessionId: number): FetchResponseBuilder {
     const { apiVersion, listenerName } = this.#context;
     const { metadata } = this.#deps;
-    return new FetchResponseBuilder({ apiVersion, listenerName, upperBound: this.#upperBound, metadata, sessionId });
+    return new FetchResponseBuilder({
+      apiVersion,
+      listenerName,
+      upperBound: this.#reader.upperBound,
+      metadata,
+      sessionId,
+    });
   }
 
   /**
    * Returns the throttle time if the response would exceed the consumer's quota. In an existing session, only the
    * partitions that have records count towards the response size.
    */
-  #throttleMs(results: readonly PartitionReadResult[]): number {
-    const { sessionId, partitions } = this.#fetch;
+  #throttleMs(reads: readonly PartitionRead[]): number {
     const builder = this.#newBuilder(0);
-    for (const [i, result] of results.entries())
-      if (sessionId === 0 || sizeOf(result) > 0) builder.add(partitions[i]!, result);
+    for (const { requested, result } of reads)
+      if (this.#fetch.session === undefined || sizeOf(result) > 0) builder.add(requested, result);
     return this.#deps.quotas.onFetching(this.#context, builder.encodedSize);
   }
 
@@ -440,9 +293,4 @@ class FetchCall implements FetchWatcher {
     if (!this.#isFollower && local !== undefined) local.traffic.bytesOut += size;
     else if (this.#isFollower && quota.isThrottled(topic, partition)) quota.record(size, clock.monotonicMs());
   }
-}
-
-/** Returns the broker ID of a follower, or -1 for consumers. */
-function replicaIdOf({ replicaId, replicaState }: FetchRequest): number {
-  return Math.max(replicaId, replicaState.replicaId);
 }

@@ -5,7 +5,7 @@
 import type { Clock, Logger } from '@skarab/base';
 import type { BrokerConfig, DynamicBrokerConfig, TopicConfig } from '@skarab/config';
 import type { Address } from '@skarab/connections';
-import type { LogListener, LogManager, PartitionLog } from '@skarab/log';
+import type { LogListener, LogManager, PartitionLog, TopicPartition } from '@skarab/log';
 import { type ControllerApi, LOST_DIRECTORY } from '@skarab/metadata';
 import type { FrameMemory } from '@skarab/protocol';
 import type { BrokerRequests } from '../controller/broker-requests.ts';
@@ -160,7 +160,14 @@ export class BrokerReplication implements LogListener {
     const partition = this.replicas.get(topic, index);
     if (partition?.log !== log) return;
     partition.onWritten();
-    if (!partition.isLeader) this.#fetchers.onWritten(partition);
+    if (!partition.isLeader) this.#fetchers.onLogChanged(partition);
+  }
+
+  onTrimmed({ topic, partition: index }: TopicPartition): void {
+    const partition = this.replicas.get(topic, index);
+    if (partition === undefined) return;
+    partition.watchers.onChanged();
+    this.#fetchers.onLogChanged(partition);
   }
 
   /** Applies changed dynamic configurations of the broker. */

@@ -6,8 +6,12 @@
  * bytes have become readable.
  */
 
-/** A delayed fetch of a consumer or follower. */
+/** A delayed fetch of a consumer or follower, or an idle partition of its session. */
 export interface FetchWatcher {
+  /** False if no fetch waits at the moment. */
+  readonly isWaiting?: boolean;
+  /** Called when a read may have another result, although there are no new records. It must not read yet. */
+  onChanged?(): void;
   /**
    * Called when `bytes` more bytes can be read from this partition. `bytes` is 0 after a change other than an append,
    * and Infinity if the number of bytes is unknown.
@@ -38,7 +42,7 @@ export class FetchWatchers {
   }
 
   get consumerCount(): number {
-    return this.#ofReplicated.size;
+    return [...this.#ofReplicated].filter(({ isWaiting }) => isWaiting !== false).length;
   }
 
   add(watcher: FetchWatcher, isFollower: boolean): void {
@@ -84,6 +88,12 @@ export class FetchWatchers {
    */
   onFollowerHighWatermark(): void {
     notify(this.#ofReplicated, Number.POSITIVE_INFINITY);
+  }
+
+  /** Makes the fetch sessions in which the partition is idle read it again. */
+  onChanged(): void {
+    for (const watcher of this.#ofWritten) watcher.onChanged?.();
+    for (const watcher of this.#ofReplicated) watcher.onChanged?.();
   }
 
   /** Makes all watchers check the partition again. */

@@ -85,6 +85,12 @@ export class FollowerState {
     this.#brokerEpoch = brokerEpoch;
   }
 
+  /** Records an earlier fetch that has skipped the partition, because the follower had all records. */
+  onIdleFetch(fetchMs: number): void {
+    this.#lastCaughtUpMs = Math.max(this.#lastCaughtUpMs, fetchMs);
+    this.#lastFetchMs = Math.max(this.#lastFetchMs, fetchMs);
+  }
+
   /**
    * Called when a leader epoch begins. A new leader resets the follower's state, while a leader that continues in a new
    * epoch keeps the follower's offsets. In both cases, a follower in the ISR has `replica.lag.time.max.ms` from now to

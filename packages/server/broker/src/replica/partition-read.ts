@@ -3,9 +3,10 @@
  *
  * Source: kafka.cluster.Partition.readRecords; KIP-595 (diverging epochs).
  */
-import { releaseBytes } from '@skarab/base';
+import { releaseBytes, toBytes } from '@skarab/base';
 import type { PartitionLog, ReadResult, UpperBound } from '@skarab/log';
 import { EMPTY_BYTES, ErrorCode } from '@skarab/protocol';
+import { ColdRead, tryReading } from '@skarab/storage';
 import type { PendingRead, RemoteLogManager, TieredReplica } from '@skarab/tiered';
 import { orStorageError } from './storage-error.ts';
 
@@ -36,6 +37,8 @@ export interface PartitionReadRequest {
   readonly minOneMessage: boolean;
   /** See `ReadOptions`. */
   readonly mayCopy?: boolean;
+  /** True if the caller needs the records in memory, and not as a slice of a file. */
+  readonly needsBytes?: boolean;
   readonly upperBound: UpperBound;
   /**
    * False if the request has used up its budget for remote reads. The consumer then gets no remote records from this
@@ -53,8 +56,8 @@ export interface PartitionReadRequest {
 }
 
 /**
- * The result of reading a partition. `read` is undefined in three cases: an error occurred, the reader's log has
- * diverged, or the consumer should read from another replica.
+ * The result of reading a partition. `read` is undefined if an error occurred, the reader's log has diverged, the
+ * consumer should read from another replica, or the read is `cold`.
  */
 export interface PartitionReadResult {
   readonly errorCode: ErrorCode;
@@ -70,6 +73,8 @@ export interface PartitionReadResult {
    * 'read' if the fetch need not wait.
    */
   readonly remote?: PendingRead | 'read' | undefined;
+  /** Set if the read would have waited for the disk. The caller must load it, and then read again. */
+  readonly cold?: ColdRead | undefined;
 }
 
 type Replica = TieredReplica & { readonly remote: RemoteLogManager | undefined };
@@ -91,18 +96,19 @@ function planRead(replica: Replica, request: PartitionReadRequest): PartitionRea
   if (diverging === 'out of range') return failedRead(ErrorCode.OFFSET_OUT_OF_RANGE);
   if (diverging !== undefined) return { ...successfulRead(log, undefined), diverging };
 
-  const read = log.read({
-    startOffset: request.fetchOffset,
-    maxBytes: request.maxBytes,
-    minOneMessage: request.minOneMessage,
-    mayCopy: request.mayCopy === true,
-    upperBound: request.upperBound,
-  });
+  const read = tryReading(() => readLocal(log, request));
+  if (read instanceof ColdRead) return { ...successfulRead(log, undefined), cold: read };
   const isRemote = read.errorCode === ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE && request.follower === undefined;
   if (read.errorCode !== ErrorCode.NONE && !isRemote) return failedRead(read.errorCode);
 
   const result = successfulRead(log, read.firstEntryIncomplete ? emptied(read) : read);
   return isRemote && request.mayReadRemote !== false ? withRemoteRecords(result, replica, request) : result;
+}
+
+function readLocal(log: PartitionLog, request: PartitionReadRequest): ReadResult {
+  const { fetchOffset: startOffset, maxBytes, minOneMessage, mayCopy = false, upperBound } = request;
+  const read = log.read({ startOffset, maxBytes, minOneMessage, mayCopy, upperBound });
+  return request.needsBytes === true ? { ...read, records: toBytes(read.records) } : read;
 }
 
 /** Fills an empty read result with records from remote storage, if the remote read has completed. */

@@ -191,6 +191,7 @@ export class Partition {
    * delivered a newer ISR.
    */
   applyRegistration(registration: PartitionRegistration): boolean {
+    this.watchers.onChanged();
     if (registration.partitionEpoch < (this.#leadership?.partitionEpoch ?? this.#registration.partitionEpoch))
       return false;
     const isElected = registration.leaderEpoch > this.#registration.leaderEpoch;
@@ -352,6 +353,7 @@ export class Partition {
    * follower that held it back may no longer be eligible for the ISR.
    */
   onBrokersChanged(): void {
+    this.watchers.onChanged();
     this.#onReplicationChanged();
   }
 
@@ -362,6 +364,7 @@ export class Partition {
   replaceLog(log: PartitionLog): void {
     assert(log.logEndOffset === this.#log.logEndOffset, 'a moved replica has all records');
     this.#log = log;
+    this.watchers.onChanged();
     this.#lastSize = log.size;
     this.#durableLogStart = this.#durableLogStartFrom(0);
   }
@@ -412,7 +415,7 @@ export class Partition {
 
     const leaderEndOffset = this.log.logEndOffset;
     const result = this.#readLog(request);
-    if (!reader.isFirstRead || result.errorCode !== ErrorCode.NONE || result.diverging !== undefined) return result;
+    if (!reader.isFirstRead || result.read === undefined) return result;
 
     this.#onFollowerFetch(follower, {
       fetchOffset: request.fetchOffset,

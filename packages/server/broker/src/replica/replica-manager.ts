@@ -169,6 +169,7 @@ export class ReplicaManager {
     for (const partition of this.#options.replicas.ofTopic(topic)) {
       logs.updateConfig(partition.log.topicPartition, config);
       partition.minInsyncReplicas = config.minInsyncReplicas;
+      partition.watchers.onChanged();
     }
   }
 

@@ -40,7 +40,7 @@ export interface ShareFetchResult {
 }
 
 /** Records read from a partition, before the member acquires them. */
-interface Read extends Pick<PartitionReadResult, 'remote'> {
+interface Read extends Pick<PartitionReadResult, 'remote' | 'cold'> {
   readonly at: TopicIdPartition;
   readonly host: SharePartitionHost;
   readonly fetchOffset: number;
@@ -58,6 +58,8 @@ export class ShareFetch implements FetchWatcher {
   readonly #onWake = (): void => this.#tryComplete();
   #parked: ParkedOperation | undefined;
   #remoteWait: RemoteWait | undefined;
+  #isExpired = false;
+  #isLoading = false;
   #resolve: ((results: readonly ShareFetchResult[]) => void) | undefined;
 
   constructor(options: ShareFetchOptions, manager: SharePartitionManager, purgatory: Purgatory) {
@@ -73,11 +75,9 @@ export class ShareFetch implements FetchWatcher {
     if (this.#hosts.size === 0) return Promise.resolve(this.#failed);
     return new Promise((resolve) => {
       this.#resolve = resolve;
+      this.#isExpired = maxWaitMs <= 0;
       this.#tryComplete();
-      // Nothing is left to do if `tryComplete` has already resolved the promise.
-      if (this.#resolve === undefined) return;
-      if (maxWaitMs <= 0) this.#complete(this.#read());
-      else this.#wait(maxWaitMs);
+      if (this.#resolve !== undefined && !this.#isExpired) this.#wait(maxWaitMs);
     });
   }
 
@@ -92,7 +92,10 @@ export class ShareFetch implements FetchWatcher {
   }
 
   #wait(maxWaitMs: number): void {
-    this.#parked = this.#purgatory.park(maxWaitMs, () => this.#complete(this.#read()));
+    this.#parked = this.#purgatory.park(maxWaitMs, () => {
+      this.#isExpired = true;
+      this.#tryComplete();
+    });
     for (const host of this.#hosts.values()) {
       host.watch(this.#onWake);
       host.replica.watchers.add(this, false);
@@ -108,16 +111,28 @@ export class ShareFetch implements FetchWatcher {
   }
 
   #tryComplete(): void {
-    if (this.#resolve === undefined) return;
+    if (this.#resolve === undefined || this.#isLoading) return;
     this.#dropFailed();
     const reads = this.#read();
+    if (reads.some(({ cold }) => cold !== undefined)) {
+      void this.#load(reads);
+      return;
+    }
+
     const isError = reads.some(({ errorCode }) => errorCode !== ErrorCode.NONE);
     const byteCount = reads.reduce((sum, { bytes }) => sum + bytes.length, 0);
     const hasRemote = reads.some(({ remote, bytes }) => remote === 'read' && bytes.length > 0);
     const isEnough = hasRemote || (reads.length > 0 && byteCount >= this.#options.minBytes);
     this.#remoteWait?.cancel();
     this.#remoteWait = RemoteWait.of(reads, this.#onWake);
-    if (isError || isEnough || this.#hosts.size === 0) this.#complete(reads);
+    if (isError || isEnough || this.#isExpired || this.#hosts.size === 0) this.#complete(reads);
+  }
+
+  async #load(reads: readonly Read[]): Promise<void> {
+    this.#isLoading = true;
+    for (const { cold } of reads) await cold?.load();
+    this.#isLoading = false;
+    this.#tryComplete();
   }
 
   /** Removes each share partition that this broker no longer leads, or whose state could not be read. */
@@ -196,10 +211,11 @@ export class ShareFetch implements FetchWatcher {
 function readOne(at: TopicIdPartition, host: SharePartitionHost, maxBytes: number, minOneMessage: boolean): Read {
   const fetchOffset = host.nextFetchOffset();
   const { isReadCommitted } = host.settings;
-  const { errorCode, read, remote } = host.replica.read({
+  const { errorCode, read, remote, cold } = host.replica.read({
     fetchOffset,
     maxBytes,
     minOneMessage,
+    needsBytes: true,
     upperBound: isReadCommitted ? 'lastStable' : 'highWatermark',
     currentLeaderEpoch: -1,
     lastFetchedEpoch: -1,
@@ -208,5 +224,5 @@ function readOne(at: TopicIdPartition, host: SharePartitionHost, maxBytes: numbe
   });
   const bytes = toBytes(read?.records ?? EMPTY_BYTES);
   const abortedTransactions = isReadCommitted ? (read?.abortedTransactions ?? []) : [];
-  return { at, host, fetchOffset, errorCode, bytes, abortedTransactions, remote };
+  return { at, host, fetchOffset, errorCode, bytes, abortedTransactions, remote, cold };
 }

@@ -19,6 +19,7 @@ import {
 } from '@skarab/coordinator';
 import type { TimestampAndOffset } from '@skarab/log';
 import { ErrorCode } from '@skarab/protocol';
+import { whenRead } from '@skarab/storage';
 import type { Partition } from '../replica/partition.ts';
 import { RemoteSearches } from '../tiering/remote-searches.ts';
 import type { DeadLetterQueues } from './dead-letters/dead-letter-queues.ts';
@@ -54,8 +55,8 @@ export class SharePartitionHost {
   #writes: Promise<void>;
   #failure: ErrorCode | null = null;
   #isWaking = false;
-  /** The result of `#searchRemote`. */
-  #remoteStart: TimestampAndOffset | null | ErrorCode = null;
+  /** The result of `#searchStart`. */
+  #foundStart: TimestampAndOffset | null | ErrorCode = null;
   #timer: Timer | undefined;
   #timerDeadlineMs = Number.POSITIVE_INFINITY;
 
@@ -179,7 +180,7 @@ export class SharePartitionHost {
     this.#warnOfUnusedQueue();
     await previousWrites;
     const result = await persister.read(key, this.#leaderEpoch);
-    if ('startOffset' in result && result.startOffset === -1) await this.#searchRemote();
+    if ('startOffset' in result && result.startOffset === -1) await this.#searchStart();
     this.apply((shares) => {
       const problem = shares.onRead(result);
       this.#failure = problem?.error ?? null;
@@ -204,16 +205,18 @@ export class SharePartitionHost {
   }
 
   /**
-   * Finds the start offset for a group that has no state yet. This search is needed only if the offset may be in remote
-   * storage.
+   * Finds the start offset for a group that has no state yet, and starts at a time.
    */
-  async #searchRemote(): Promise<void> {
+  async #searchStart(): Promise<void> {
     const { replica, settings, clock } = this.#options;
     const { autoOffsetReset } = settings();
     if (!('durationMs' in autoOffsetReset)) return;
     const timestamp = Math.max(0, clock.nowMs() - autoOffsetReset.durationMs);
     if (RemoteSearches.isNeeded(replica, timestamp))
-      this.#remoteStart = await new RemoteSearches(REMOTE_SEARCH_MS, clock).find(replica, timestamp);
+      this.#foundStart = await new RemoteSearches(REMOTE_SEARCH_MS, clock).find(replica, timestamp);
+    this.#foundStart ??= await whenRead(() => replica.offsetForTimestamp(timestamp)).catch(
+      () => ErrorCode.CORRUPT_MESSAGE,
+    );
   }
 
   /** Returns the start offset for a group that has no state yet, according to `share.auto.offset.reset`. */
@@ -224,7 +227,7 @@ export class SharePartitionHost {
     if (autoOffsetReset.type === 'earliest') return log.logStartOffset;
     if (autoOffsetReset.type === 'latest') return log.highWatermark;
     const timestamp = clock.nowMs() - autoOffsetReset.durationMs;
-    const found = this.#remoteStart ?? replica.offsetForTimestamp(timestamp);
+    const found = this.#foundStart;
     if (typeof found === 'number')
       return { error: found, message: `Cannot read the log of ${replica.topic}-${replica.index}` };
     if (found !== null && found.offset < log.highWatermark) return found.offset;

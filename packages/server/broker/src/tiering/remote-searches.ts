@@ -7,6 +7,7 @@
 import { type Clock, ConcurrencyLimit, KafkaError, withDeadline } from '@skarab/base';
 import type { TimestampAndOffset } from '@skarab/log';
 import { ErrorCode } from '@skarab/protocol';
+import { whenRead } from '@skarab/storage';
 import { RecordTooLargeError } from '@skarab/records';
 import type { Partition } from '../replica/partition.ts';
 
@@ -58,6 +59,8 @@ export class RemoteSearches {
     // Remote segments count for MAX_TIMESTAMP too. JVM Kafka searches only local segments, and so finds nothing if all
     // records are in remote storage.
     const largest = await remote.maxTimestamp(partition, signal);
-    return largest < 0 || largest < partition.log.tier.maxTimestamp ? null : remote.search(partition, largest, signal);
+    return largest < 0 || largest < (await whenRead(() => partition.log.tier.maxTimestamp))
+      ? null
+      : remote.search(partition, largest, signal);
   }
 }

@@ -60,6 +60,7 @@ export class SourceRecords {
         fetchOffset,
         maxBytes: READ_BYTES,
         minOneMessage: true,
+        needsBytes: true,
         // The record was delivered, so it is committed, even if the high watermark of a new leader is still below it.
         upperBound: 'logEnd',
         currentLeaderEpoch: -1,
@@ -67,6 +68,10 @@ export class SourceRecords {
         fromLeaderOnly: true,
         follower: undefined,
       });
+      if (result.cold !== undefined) {
+        await result.cold.load();
+        continue;
+      }
       if (typeof result.remote !== 'object') {
         this.#batches = [...iterateBatches(toBytes(result.read?.records ?? EMPTY_BYTES))];
         this.#readOffset = fetchOffset;
