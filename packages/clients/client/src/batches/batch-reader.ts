@@ -150,7 +150,7 @@ export class BatchReader implements AsyncDisposable {
       const isDue = this.#isWoken || this.#discontinuities.length > 0;
       this.#isWoken = false;
       if (isDue) return true;
-      for (const { hasRecords } of this.#reader.assignment) if (hasRecords) return true;
+      for (const { hasRecords } of this.#reader.assignment.active) if (hasRecords) return true;
       await this.#changed.promise;
     }
     return false;
@@ -159,7 +159,7 @@ export class BatchReader implements AsyncDisposable {
   /** Removes and returns all buffered results. The results of each partition are in order. */
   take(): (FetchedBatches | Discontinuity)[] {
     const results: (FetchedBatches | Discontinuity)[] = this.#discontinuities.splice(0);
-    for (const assigned of this.#reader.assignment)
+    for (const assigned of this.#reader.assignment.active)
       while (assigned.hasRecords) {
         const { topic, partition, topicId, endOffset, position } = assigned;
         const response = assigned.takeResponse()!;

@@ -52,7 +52,7 @@ export class StartingPositions {
   step(assignment: Assignment, nowMs: number): void {
     const wanted: Wanted[] = [];
     let isWaiting = false;
-    for (const partition of assignment) {
+    for (const partition of assignment.active) {
       const { start, hasFailed } = partition;
       if (start === undefined || hasFailed) continue;
       isWaiting = true;

@@ -39,6 +39,12 @@ export class ClusterMetadata {
   readonly #stale = new WeakSet<PartitionLeader>();
   /** Brokers for which a request has failed since the last metadata response. */
   readonly #unavailable = new Set<number>();
+  #version = 0;
+
+  /** A number that grows whenever the result of `leaderOf` or `addressOf` may have changed. */
+  get version(): number {
+    return this.#version;
+  }
 
   /** Null until the first metadata response. */
   get clusterId(): string | null {
@@ -89,6 +95,7 @@ export class ClusterMetadata {
   /** Call this when a broker has refused a request because it does not lead the partition. */
   markStale(leader: PartitionLeader): void {
     this.#stale.add(leader);
+    this.#version++;
   }
 
   /**
@@ -97,6 +104,7 @@ export class ClusterMetadata {
    */
   markUnavailable(nodeId: number): void {
     this.#unavailable.add(nodeId);
+    this.#version++;
   }
 
   /**
@@ -111,6 +119,7 @@ export class ClusterMetadata {
     const endpoint = endpoints.find((candidate) => candidate.nodeId === nodeId);
     if (endpoint !== undefined) this.#brokers = new Map([...this.#brokers, [nodeId, endpoint]]);
     known.set(partition, { nodeId, leaderEpoch, topicId: before.topicId });
+    this.#version++;
     return true;
   }
 
@@ -119,6 +128,7 @@ export class ClusterMetadata {
    */
   forgetBrokers(): void {
     this.#brokers = new Map();
+    this.#version++;
   }
 
   /** Applies a metadata response. Returns true if the response names a broker or a leader that was unknown before. */
@@ -127,6 +137,7 @@ export class ClusterMetadata {
     if (brokers.length === 0) return false;
     let isNews = brokers.some(({ nodeId }) => !this.#brokers.has(nodeId));
     this.#unavailable.clear();
+    this.#version++;
     this.#clusterId = clusterId;
     this.#racks = new Map(brokers.map(({ nodeId, rack }) => [nodeId, rack]));
     this.#brokers = new Map(brokers.map(({ nodeId, host, port }) => [nodeId, { nodeId, host, port }]));

@@ -5,7 +5,7 @@
  * An offset is done once the application has asked for the records after it. Only done offsets are committed.
  * Source: org.apache.kafka.clients.consumer.internals.SubscriptionState.
  */
-import type { Uuid } from '@skarab/base';
+import { partitionName, type Uuid } from '@skarab/base';
 import type { ConsumerRecord, RecordSource } from './consumer-record.ts';
 import { FetchedRecords, type Position } from './fetched-records.ts';
 import type { LastRecord } from './last-record.ts';
@@ -62,28 +62,28 @@ export interface PositionReset {
   readonly reason: 'recreated' | 'truncated' | 'out-of-range';
 }
 
+/**
+ * The successful responses of a fetch session. Its partitions share this object, so that one write updates them all.
+ */
+export interface SessionResponses {
+  count: number;
+  lastAtMs: number;
+}
+
 export class AssignedPartition {
+  /** TOPIC-PARTITION. */
+  readonly name: string;
   readonly source: RecordSource;
   /** This consumer's ownership of the partition. It ends when the consumer loses the partition. */
   readonly lifetime: Lifetime = new Lifetime();
-  /** How to find the position. Undefined once the position is known. */
-  start: Start | undefined = { from: 'committed' };
-  isPaused = false;
-  /** Whether records are withheld, because the partition was just assigned or is about to be revoked. */
-  isSuspended = false;
-  /** Whether the partition has an error that the application has yet to receive. It is not fetched until then. */
-  hasFailed = false;
+  /** Adds the partition to `Assignment.active`. Undefined while the partition is not assigned. */
+  activate: (() => void) | undefined;
   /** The records that the application is working on, or undefined if there are none. A seek resets it to undefined. */
   delivery: Delivery | undefined;
   /** The high watermark, or the last stable offset with read_committed. -1 until the first fetch. */
   endOffset = -1;
   highWatermark = -1;
   logStartOffset = -1;
-  /**
-   * When a broker last responded to a fetch for this partition. Unless the response had an error, `endOffset` was up to
-   * date at that time.
-   */
-  respondedAtMs: number = Number.NEGATIVE_INFINITY;
   /**
    * The follower in the consumer's rack to fetch from (KIP-392). After `untilMs`, the consumer fetches from the leader
    * again.
@@ -106,6 +106,14 @@ export class AssignedPartition {
   /** The position that the most recent in-flight commit is committing. */
   #committing: Position | undefined;
   readonly #onSkipped: ((skipped: SkippedOffsets) => void) | undefined;
+  #start: Start | undefined = { from: 'committed' };
+  #isPaused = false;
+  #isSuspended = false;
+  #hasFailed = false;
+  #respondedAtMs = Number.NEGATIVE_INFINITY;
+  #session: SessionResponses | undefined;
+  /** How many responses `#session` had before this partition joined it. */
+  #earlierResponses = 0;
   #seeks = 0;
   #position: Position = { offset: -1, epoch: -1 };
   /**
@@ -123,6 +131,7 @@ export class AssignedPartition {
 
   constructor(source: RecordSource, onSkipped?: (skipped: SkippedOffsets) => void) {
     this.#onSkipped = onSkipped;
+    this.name = partitionName(source);
     this.source = { ...source, lifetime: this.lifetime };
   }
 
@@ -134,13 +143,61 @@ export class AssignedPartition {
     return this.source.partition;
   }
 
+  get isPaused(): boolean {
+    return this.#isPaused;
+  }
+
+  set isPaused(value: boolean) {
+    if (value !== this.#isPaused) this.activate?.();
+    this.#isPaused = value;
+  }
+
+  /** Whether records are withheld, because the partition was just assigned or is about to be revoked. */
+  get isSuspended(): boolean {
+    return this.#isSuspended;
+  }
+
+  set isSuspended(value: boolean) {
+    if (value !== this.#isSuspended) this.activate?.();
+    this.#isSuspended = value;
+  }
+
+  /** Whether the partition has an error that the application has yet to receive. It is not fetched until then. */
+  get hasFailed(): boolean {
+    return this.#hasFailed;
+  }
+
+  set hasFailed(value: boolean) {
+    if (value !== this.#hasFailed) this.activate?.();
+    this.#hasFailed = value;
+  }
+
+  /**
+   * When a broker last responded to a fetch for this partition. Unless the response had an error, `endOffset` was up to
+   * date at that time.
+   */
+  get respondedAtMs(): number {
+    const session = this.#session;
+    if (session === undefined || session.count === this.#earlierResponses) return this.#respondedAtMs;
+    return Math.max(this.#respondedAtMs, session.lastAtMs);
+  }
+
+  set respondedAtMs(atMs: number) {
+    this.#respondedAtMs = atMs;
+  }
+
+  /** How to find the position. Undefined once the position is known. */
+  get start(): Start | undefined {
+    return this.#start;
+  }
+
   get isPositioned(): boolean {
-    return this.start === undefined;
+    return this.#start === undefined;
   }
 
   /** The position after all records that were handed out. Undefined while unknown. */
   get position(): Position | undefined {
-    return this.start === undefined ? this.#position : undefined;
+    return this.#start === undefined ? this.#position : undefined;
   }
 
   /**
@@ -148,7 +205,7 @@ export class AssignedPartition {
    * unknown.
    */
   get done(): Position | undefined {
-    if (this.start !== undefined) return undefined;
+    if (this.#start !== undefined) return undefined;
     const { delivery } = this;
     const next = delivery?.records[delivery.done];
     if (next === undefined) return this.#position;
@@ -175,6 +232,18 @@ export class AssignedPartition {
     return this.delivery === undefined && !this.hasRecords;
   }
 
+  /** From now on, each response of this session advances `respondedAtMs`. */
+  joinSession(session: SessionResponses): void {
+    this.#respondedAtMs = this.respondedAtMs;
+    this.#session = session;
+    this.#earlierResponses = session.count;
+  }
+
+  leaveSession(session: SessionResponses): void {
+    this.#respondedAtMs = this.respondedAtMs;
+    if (this.#session === session) this.#session = undefined;
+  }
+
   /**
    * Continues at an offset. Discards the unread records, and forgets the delivery that the application is working on.
    */
@@ -182,7 +251,7 @@ export class AssignedPartition {
     this.#drop();
     this.#position = position;
     this.#doneEpoch = position.epoch;
-    this.start = undefined;
+    this.#start = undefined;
   }
 
   /** Continues at a position that was stored earlier. The next fetches check that the log is still the same. */
@@ -196,7 +265,7 @@ export class AssignedPartition {
   /** Discards the position and the fetched records, so that the consumer looks up a new position. */
   restart(from: Start['from']): void {
     this.#drop();
-    this.start = { from };
+    this.#start = { from };
   }
 
   /**
@@ -330,6 +399,7 @@ export class AssignedPartition {
   }
 
   #drop(): void {
+    this.activate?.();
     this.delivery = undefined;
     this.#delivered = undefined;
     this.#finishedAhead.clear();

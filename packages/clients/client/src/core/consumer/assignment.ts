@@ -1,4 +1,10 @@
-/** The partitions that this consumer reads. Partitions that have records are served round-robin. */
+/**
+ * The partitions that this consumer reads. Partitions that have records are served round-robin.
+ *
+ * Most partitions of a large assignment are idle, so code that runs for each fetch visits only the `active` ones. A
+ * partition stays active for as long as it has records, a delivery or no position, so changes to these need no
+ * notification. An idle partition activates itself in its setters and on a seek, so no caller can forget to do so.
+ */
 import { partitionName, StateError, type TopicPartition } from '@skarab/base';
 import type { AssignedPartition, Delivery } from './assigned-partition.ts';
 
@@ -6,6 +12,13 @@ export class Assignment {
   readonly #partitions = new Map<string, AssignedPartition>();
   /** The partitions that may have records, in the order in which they will be served. */
   readonly #ready = new Set<AssignedPartition>();
+  readonly #active = new Set<AssignedPartition>();
+  readonly #removed: string[] = [];
+
+  /** Includes all partitions that have records, a delivery or no position, and those that the fetcher has to visit. */
+  get active(): Iterable<AssignedPartition> {
+    return this.#active;
+  }
 
   get size(): number {
     return this.#partitions.size;
@@ -36,11 +49,19 @@ export class Assignment {
   }
 
   add(partition: AssignedPartition): void {
-    this.#partitions.set(partitionName(partition), partition);
+    const before = this.#partitions.get(partition.name);
+    if (before !== undefined && before !== partition) this.remove(before);
+    this.#partitions.set(partition.name, partition);
+    partition.activate = () => this.#active.add(partition);
+    partition.activate();
   }
 
   remove(partition: AssignedPartition): void {
-    this.#partitions.delete(partitionName(partition));
+    if (!this.has(partition)) return;
+    this.#partitions.delete(partition.name);
+    this.#removed.push(partition.name);
+    partition.activate = undefined;
+    this.#active.delete(partition);
     this.#ready.delete(partition);
     partition.delivery = undefined;
     partition.lifetime.end();
@@ -51,7 +72,17 @@ export class Assignment {
    * is assigned again gets a new instance.
    */
   has(partition: AssignedPartition): boolean {
-    return this.get(partition) === partition;
+    return this.#partitions.get(partition.name) === partition;
+  }
+
+  /** Returns the names of the partitions that were removed since the last call. Only the fetcher calls this. */
+  takeRemoved(): string[] {
+    return this.#removed.splice(0);
+  }
+
+  /** The fetcher calls this when it has no reason to visit a partition again until the partition changes. */
+  deactivateIfIdle(partition: AssignedPartition): void {
+    if (partition.isPositioned && partition.isProcessed) this.#active.delete(partition);
   }
 
   /** Call this when a partition may have records that can be handed out. */

@@ -41,7 +41,7 @@ export class ConsumerWatch {
   /** Returns when the longest-stalled delivery last made progress, or undefined if the application has no delivery. */
   #workingSince(nowMs: number): number | undefined {
     let since: number | undefined;
-    for (const { delivery } of this.#assignment) {
+    for (const { delivery } of this.#assignment.active) {
       if (delivery === undefined) continue;
       if (delivery.done !== delivery.checkedDone) {
         delivery.checkedDone = delivery.done;

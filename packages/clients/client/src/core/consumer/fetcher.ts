@@ -6,6 +6,10 @@
  * reading a full partition, the next request to its broker waits, so that the request can include that partition. If
  * the partition stays full, the broker's other partitions are fetched without it.
  *
+ * A step visits only the active partitions of the assignment. The others stay in their fetch sessions as they are. A
+ * response activates the partitions that it contains. Rare events activate all partitions: a change of the metadata or
+ * of the fetch size, a lost session, and the expiry of a preferred replica.
+ *
  * Each request contains the leader epoch of the last record. From this epoch, the broker can tell whether the log has
  * been truncated. Java's consumers instead check for truncation with OffsetForLeaderEpoch, before they fetch from a new
  * leader.
@@ -25,13 +29,7 @@
  * Source: org.apache.kafka.clients.consumer.internals.AbstractFetch, KIP-227, KIP-320, KIP-392.
  */
 import { ExponentialBackoff, type KafkaError, partitionName, type Random, type Uuid, ZERO_UUID } from '@skarab/base';
-import {
-  type BrokerCall,
-  type ClusterMetadata,
-  type FetchPosition,
-  FetchSessionHandler,
-  type PartitionLeader,
-} from '@skarab/connections';
+import { type BrokerCall, type ClusterMetadata, FetchSessionHandler, type PartitionLeader } from '@skarab/connections';
 import {
   ApiError,
   ErrorCode,
@@ -46,7 +44,8 @@ import { type ClientError, clientError } from '../../client-error.ts';
 import type { AssignedPartition } from './assigned-partition.ts';
 import type { Assignment } from './assignment.ts';
 import { FetchedRecords, type Position } from './fetched-records.ts';
-import { isReplaced, type LastRecord } from './last-record.ts';
+import { isReplaced } from './last-record.ts';
+import { type Requested, SessionPartitions } from './session-partitions.ts';
 
 export interface FetcherSettings {
   readonly fetchMinBytes: number;
@@ -82,23 +81,13 @@ export interface FetchEvents {
   onReplaced?(partition: AssignedPartition): void;
 }
 
-/** A partition in a Fetch request, with its position at the time when the request was built. */
-interface Requested {
-  readonly partition: AssignedPartition;
-  readonly position: Position;
-  readonly leader: PartitionLeader;
-  /** The record that the request fetches again, instead of the records at the position. */
-  readonly recheck: LastRecord | undefined;
-}
-
 interface Broker {
   readonly nodeId: number;
   readonly session: FetchSessionHandler;
+  readonly partitions: SessionPartitions;
   isBusy: boolean;
   retryAtMs: number;
   failures: number;
-  /** The partitions that could be fetched from the broker now. Only used during a step. */
-  ready: Requested[];
   /** The longest time for which any partition of this broker has been full of unread records. */
   fullForMs: number;
 }
@@ -118,6 +107,10 @@ export class Fetcher {
   readonly #events: FetchEvents;
   readonly #backoff: ExponentialBackoff;
   readonly #brokers = new Map<number, Broker>();
+  /** The broker whose next request includes a partition, by the partition's name. */
+  readonly #placements = new Map<string, Broker | undefined>();
+  /** The conditions under which the idle partitions need no visit. */
+  #validity = { metadataVersion: -1, maxBytes: -1, untilMs: 0 };
   /** When the fetcher began to wait for a response. Undefined while it wants no records. */
   waitingSinceMs: number | undefined;
 
@@ -146,42 +139,77 @@ export class Fetcher {
     let buffered = 0;
     let isWaiting = false;
 
-    for (const partition of this.#assignment) {
+    this.#forgetRemoved();
+    this.#activateAllIfStale(nowMs);
+
+    for (const partition of this.#assignment.active) {
       // Skip paused partitions. They keep their unread records, and must not delay the fetches of the other partitions.
-      if (!isFetched(partition)) continue;
+      if (!isFetched(partition)) {
+        this.#place(partition, undefined);
+        this.#assignment.deactivateIfIdle(partition);
+        continue;
+      }
+
       const { bufferedBytes } = partition;
       buffered += bufferedBytes;
       const leader = this.#metadata.leaderOf(partition.topic, partition.partition);
       if (leader === undefined) {
+        this.#place(partition, undefined);
         needsMetadata = true;
         isWaiting = true;
         continue;
       }
 
       const broker = this.#brokerOf(partition, leader, nowMs);
-      if (this.#isFull(partition, bufferedBytes, nowMs))
-        broker.fullForMs = Math.max(broker.fullForMs, nowMs - partition.fullSinceMs!);
-      else if (partition.retryAtMs > nowMs) wakeAtMs = Math.min(wakeAtMs, partition.retryAtMs);
+      const isFull = this.#isFull(partition, bufferedBytes, nowMs);
+      const isBackingOff = partition.retryAtMs > nowMs;
+      this.#place(partition, isFull || isBackingOff ? undefined : broker);
+      if (isFull) broker.fullForMs = Math.max(broker.fullForMs, nowMs - partition.fullSinceMs!);
+      else if (isBackingOff) wakeAtMs = Math.min(wakeAtMs, partition.retryAtMs);
       else {
         const recheck = partition.isUnverified && this.#events.onReplaced ? partition.lastRecord : undefined;
-        broker.ready.push({ partition, position: partition.fetchPosition, leader, recheck });
+        broker.partitions.set({ partition, position: partition.fetchPosition, leader, recheck });
+        this.#assignment.deactivateIfIdle(partition);
       }
     }
 
     const calls: BrokerCall<FetchRequest, FetchResponse>[] = [];
     for (const broker of this.#brokers.values()) {
-      const { ready, fullForMs } = broker;
-      broker.ready = [];
+      const { partitions, fullForMs } = broker;
       broker.fullForMs = -1;
-      isWaiting ||= ready.length > 0;
-      if (broker.isBusy || ready.length === 0 || buffered >= this.#settings.fetchMaxBytes) continue;
+      isWaiting ||= !partitions.isEmpty;
+      if (broker.isBusy || partitions.isEmpty || buffered >= this.#settings.fetchMaxBytes) continue;
       const readyAtMs = fullForMs < 0 ? broker.retryAtMs : Math.max(broker.retryAtMs, nowMs - fullForMs + FULL_WAIT_MS);
       if (readyAtMs > nowMs) wakeAtMs = Math.min(wakeAtMs, readyAtMs);
-      else calls.push(this.#fetch(broker, ready, fullForMs));
+      else calls.push(this.#fetch(broker, fullForMs));
     }
 
     this.waitingSinceMs = isWaiting ? (this.waitingSinceMs ?? nowMs) : undefined;
     return { calls, wakeAtMs, needsMetadata };
+  }
+
+  #forgetRemoved(): void {
+    for (const name of this.#assignment.takeRemoved()) {
+      this.#placements.delete(name);
+      for (const { partitions } of this.#brokers.values()) partitions.revoke(name);
+    }
+  }
+
+  #activateAllIfStale(nowMs: number): void {
+    const metadataVersion = this.#metadata.version;
+    const maxBytes = this.#settings.maxPartitionFetchBytes;
+    const valid = this.#validity;
+    if (valid.metadataVersion === metadataVersion && valid.maxBytes === maxBytes && valid.untilMs > nowMs) return;
+    this.#validity = { metadataVersion, maxBytes, untilMs: Number.POSITIVE_INFINITY };
+    for (const partition of this.#assignment) partition.activate?.();
+  }
+
+  /** Records which broker a partition is fetched from, if any, and takes it away from the previous one. */
+  #place({ name }: AssignedPartition, broker: Broker | undefined): void {
+    const before = this.#placements.get(name);
+    if (before === broker) return;
+    before?.partitions.delete(name);
+    this.#placements.set(name, broker);
   }
 
   #isFull(partition: AssignedPartition, bufferedBytes: number, nowMs: number): boolean {
@@ -196,12 +224,14 @@ export class Fetcher {
   #brokerOf(partition: AssignedPartition, leader: PartitionLeader, nowMs: number): Broker {
     const { replica } = partition;
     const isUsable = replica !== undefined && replica.untilMs > nowMs && this.#metadata.addressOf(replica.nodeId);
-    if (!isUsable) partition.replica = undefined;
+    if (isUsable) this.#validity.untilMs = Math.min(this.#validity.untilMs, replica.untilMs);
+    else partition.replica = undefined;
     const nodeId = partition.replica?.nodeId ?? leader.nodeId;
     let broker = this.#brokers.get(nodeId);
     if (broker === undefined) {
       const session = new FetchSessionHandler();
-      broker = { nodeId, session, isBusy: false, retryAtMs: 0, failures: 0, ready: [], fullForMs: -1 };
+      const partitions = new SessionPartitions();
+      broker = { nodeId, session, partitions, isBusy: false, retryAtMs: 0, failures: 0, fullForMs: -1 };
       this.#brokers.set(nodeId, broker);
     }
     return broker;
@@ -214,32 +244,11 @@ export class Fetcher {
    * `fullForMs` limits how long the broker may wait before it responds. A full partition is therefore fetched again
    * soon after the application has read it.
    */
-  #fetch(broker: Broker, ready: readonly Requested[], fullForMs: number): BrokerCall<FetchRequest, FetchResponse> {
+  #fetch(broker: Broker, fullForMs: number): BrokerCall<FetchRequest, FetchResponse> {
     const { fetchMaxWaitMs, fetchMinBytes, fetchMaxBytes, isolation, rack } = this.#settings;
-    const wanted = new Map<string, FetchPosition>();
-    const requested = new Map<string, Requested>();
-
-    for (const one of ready) {
-      const { topic, partition } = one.partition;
-      const { leaderEpoch: currentLeaderEpoch, topicId } = one.leader;
-      wanted.set(partitionName(one.partition), {
-        topic,
-        topicId,
-        partition,
-        currentLeaderEpoch,
-        fetchOffset: (one.recheck ?? one.position).offset,
-        // Send the epoch only to the leader, because a lagging follower rejects an epoch that it has not reached.
-        lastFetchedEpoch: broker.nodeId === one.leader.nodeId && one.recheck === undefined ? one.position.epoch : -1,
-        logStartOffset: -1,
-        maxBytes: this.#settings.maxPartitionFetchBytes,
-      });
-      requested.set(`${topic} ${partition}`, one);
-      requested.set(`${topicId} ${partition}`, one);
-    }
-
-    const hasIds = ready.every(({ leader }) => leader.topicId !== ZERO_UUID);
+    const changes = broker.partitions.takeChanges(broker.nodeId, this.#settings.maxPartitionFetchBytes);
     const request = newFetchRequest({
-      ...broker.session.build(wanted)!,
+      ...broker.session.next(changes)!,
       replicaId: -1,
       maxWaitMs: fullForMs < 0 ? fetchMaxWaitMs : Math.min(fetchMaxWaitMs, Math.ceil(fullForMs)),
       minBytes: fetchMinBytes,
@@ -251,51 +260,54 @@ export class Fetcher {
 
     return {
       nodeId: broker.nodeId,
-      api: hasIds ? fetchApi : withNames,
+      api: broker.partitions.hasIds ? fetchApi : withNames,
       request,
       waitMs: request.maxWaitMs,
-      onResponse: (response, nowMs) => this.#onResponse(broker, requested, response, nowMs),
-      onFailure: (error, nowMs) => this.#onFailure(broker, ready, error, nowMs),
+      onResponse: (response, nowMs) => this.#onResponse(broker, response, nowMs),
+      onFailure: (error, nowMs) => this.#onFailure(broker, error, nowMs),
     };
   }
 
-  #onFailure(broker: Broker, ready: readonly Requested[], error: KafkaError, nowMs: number): void {
+  #onFailure(broker: Broker, error: KafkaError, nowMs: number): void {
     broker.isBusy = false;
     broker.session.onFailure();
     this.#onSessionLost(broker);
     broker.retryAtMs = nowMs + this.#backoff.delayMs(broker.failures++);
-    for (const { partition } of ready) {
+    for (const { partition } of broker.partitions.requested) {
       partition.replica = undefined;
       if (!error.retriable) this.#fail(partition, error);
     }
   }
 
   #onSessionLost({ nodeId }: Broker): void {
+    this.#validity.untilMs = Number.NEGATIVE_INFINITY;
     for (const one of this.#events.onReplaced ? this.#assignment : [])
       one.isUnverified ||=
         (one.replica ?? this.#metadata.leaderOf(one.topic, one.partition) ?? { nodeId }).nodeId === nodeId;
   }
 
-  #onResponse(broker: Broker, requested: ReadonlyMap<string, Requested>, response: FetchResponse, nowMs: number): void {
+  #onResponse(broker: Broker, response: FetchResponse, nowMs: number): void {
     broker.isBusy = false;
     broker.retryAtMs = nowMs + response.throttleTimeMs;
     if (!broker.session.onResponse(response.errorCode, response.sessionId)) {
       this.#onSessionLost(broker);
       const isExpected = response.errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND;
       if (!isExpected) broker.retryAtMs = nowMs + this.#backoff.delayMs(broker.failures++);
-      for (const { leader } of isExpected ? [] : requested.values()) this.#metadata.markStale(leader);
+      for (const { leader } of isExpected ? [] : broker.partitions.requested) this.#metadata.markStale(leader);
       return;
     }
 
     broker.failures = 0;
     this.waitingSinceMs = nowMs;
-    // Update the response time of all requested partitions, because an incremental fetch response omits unchanged
-    // partitions.
-    for (const { partition } of requested.values()) partition.respondedAtMs = nowMs;
+    broker.partitions.onResponse(nowMs);
     for (const { topic, topicId, partitions } of response.responses) {
       for (const data of partitions) {
-        const one = requested.get(`${topic === '' ? topicId : topic} ${data.partitionIndex}`);
-        if (one !== undefined && this.#isCurrent(one)) this.#onPartition(broker, one, data, response, nowMs);
+        const one = broker.partitions.find(topic, topicId, data.partitionIndex);
+        if (one === undefined) continue;
+        one.partition.activate?.();
+        // The partition may have joined the session of another broker since this request.
+        one.partition.respondedAtMs = nowMs;
+        if (this.#isCurrent(one)) this.#onPartition(broker, one, data, response, nowMs);
       }
     }
   }
