@@ -50,11 +50,6 @@ export class FetchSessionHandler {
     return this.#partitions.get(key);
   }
 
-  /** Like `next`, for a request that fetches exactly the `wanted` partitions. */
-  build(wanted: ReadonlyMap<string, FetchPosition>): SessionRequest | undefined {
-    return this.next(new Map([...this.#partitions.keys().map((key) => [key, undefined] as const), ...wanted]));
-  }
-
   /**
    * Returns the session fields of the next request, or undefined if it would be empty. `changes` has the positions that
    * may have changed, and undefined for the partitions to leave out. All other partitions are fetched as before. The
