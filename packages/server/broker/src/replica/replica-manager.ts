@@ -117,14 +117,17 @@ export class ReplicaManager {
   }
 
   /**
-   * Runs the steps in time slices, then calls `done`. If all steps fit into one slice, `done` is called synchronously.
+   * Runs the steps in time slices, then calls `done`. If all steps fit into one slice and need no disk, `done` is called synchronously.
    */
   run(steps: readonly (() => void)[], done: () => void): void {
-    const { clock } = this.#options;
+    const { clock, logs } = this.#options;
     const start = clock.monotonicMs();
     let next = 0;
     while (next < steps.length && clock.monotonicMs() - start < SLICE_MS) steps[next++]!();
-    if (next < steps.length) clock.soon(() => this.run(steps.slice(next), done));
+    const runRest = (): void => this.run(steps.slice(next), done);
+    // Without this wait, a roll of a busy partition could queue behind the files of thousands of new ones.
+    if (logs.whenDirectoriesChanged !== undefined) void logs.whenDirectoriesChanged.then(() => clock.soon(runRest));
+    else if (next < steps.length) clock.soon(runRest);
     else done();
   }
 

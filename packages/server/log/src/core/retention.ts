@@ -17,6 +17,7 @@
  * Source: org.apache.kafka.storage.internals.log.UnifiedLog (deleteOldSegments).
  */
 import { ErrorCode } from '@skarab/protocol';
+import { deferring } from '@skarab/storage';
 import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
 import { snapshotAt } from './producer-rebuild.ts';
@@ -165,8 +166,10 @@ function deleteSegments(state: LogState, deletable: readonly LogSegment[], reaso
   const last = deletable.at(-1)!;
   const { baseOffset: startOffset } = state.segments.higher(last.baseOffset)!;
   if (!state.config.copiesToRemote && maybeIncrementLogStartOffset(state, startOffset) !== ErrorCode.NONE) return false;
-  removeSegments(state, deletable);
-  deleteSnapshotsLater(state, deletable);
+  deferring(state.environment.storage, state.directory, () => {
+    removeSegments(state, deletable);
+    deleteSnapshotsLater(state, deletable);
+  });
   const baseOffsets = deletable.map((segment) => segment.baseOffset);
   state.environment.logger.info(
     { log: state.name, baseOffsets, logStartOffset: state.logStartOffset },

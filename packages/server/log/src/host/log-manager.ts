@@ -181,6 +181,14 @@ export class LogManager implements MaintenanceOwner {
     return log;
   }
 
+  /**
+   * Resolves once a node's only disk has created and renamed the directories of `getOrCreate` and `delete`. Undefined if
+   * there is nothing to wait for.
+   */
+  get whenDirectoriesChanged(): Promise<void> | undefined {
+    return this.#partitionDirectories.changing;
+  }
+
   /** Applies a changed topic configuration to the partition's log and future log. */
   updateConfig(topicPartition: TopicPartition, config: LogConfig): void {
     this.get(topicPartition)?.updateConfig(config);

@@ -4,7 +4,7 @@
  * Source: kafka.log.LogManager (getOrCreateLog, asyncDelete).
  */
 import { assert, StorageError, type TopicPartition } from '@skarab/base';
-import { baseName } from '@skarab/storage';
+import { baseName, deferring } from '@skarab/storage';
 import { transientDirectoryName } from '../core/file-names.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 import type { LogDirectories } from './log-directories.ts';
@@ -32,6 +32,8 @@ export class PartitionDirectories {
    * caller.
    */
   isLoading = true;
+  /** See `LogManager.whenDirectoriesChanged`. */
+  changing: Promise<void> | undefined;
 
   constructor(deps: PartitionDirectoriesDependencies) {
     this.#deps = deps;
@@ -60,11 +62,14 @@ export class PartitionDirectories {
     const directory = directories.takePreferred(name) ?? assigned ?? directories.emptiest(loadOf);
     return this.onDirectory(directory, () => {
       directory.checkMounted();
-      const log = openPartitionLogNow(host, `${directory.path}/${name}`, {
-        config: settings.configFor(topicPartition.topic),
-        topicId: options.topicId ?? null,
-        allowsBackgroundWrites: true,
-      });
+      const path = `${directory.path}/${name}`;
+      const log = this.#defer(directory.path, () =>
+        openPartitionLogNow(host, path, {
+          config: settings.configFor(topicPartition.topic),
+          topicId: options.topicId ?? null,
+          allowsBackgroundWrites: true,
+        }),
+      );
       this.#stale.onCreated(log);
       return log;
     })!;
@@ -101,7 +106,7 @@ export class PartitionDirectories {
   delete(log: PartitionLog): void {
     const { host } = this.#deps;
     if (!host.isOnline(log.logDir)) return;
-    this.rename(log, this.transientName(log.topicPartition, 'delete'));
+    this.#defer(log.logDir, () => this.rename(log, this.transientName(log.topicPartition, 'delete')));
     log.abandon();
     this.forget(log);
     this.removeLater(log.directory, log.logDir);
@@ -171,6 +176,20 @@ export class PartitionDirectories {
       if (!this.isLoading) throw error;
       return undefined;
     }
+  }
+
+  /** Makes changes without waiting for the disk. If one of them fails later, the log directory goes offline. */
+  #defer<Result>(logDir: string, change: () => Result): Result {
+    const { host } = this.#deps;
+    const result = deferring(host.storage, logDir, change);
+    const changing: Promise<void> | undefined = host.storage
+      .whenCaughtUp?.(logDir)
+      ?.catch((error: StorageError) => host.onStorageError(logDir, error))
+      .then(() => {
+        if (this.changing === changing) this.changing = undefined;
+      });
+    this.changing = changing;
+    return result;
   }
 
   async #write(logDir: string, write: (directory: LogDirectory) => Promise<void>): Promise<void> {

@@ -5,12 +5,12 @@
  * When a thousand logs roll at once, their changes would take many thousands of turns. So only the changes within one
  * top-level entry, such as a partition directory, are applied in order, and several entries advance together.
  */
-import { close, ftruncate, constants as modes, rename, unlink, utimes } from 'node:fs';
+import { close, ftruncate, mkdir, constants as modes, rename, unlink, utimes } from 'node:fs';
 import { promisify } from 'node:util';
 import { ConcurrencyLimit } from '@skarab/base';
 import { openDescriptor, writeGatheredAsync } from '../disk/disk-file.ts';
 import type { DiskStorage } from '../disk/disk-storage.ts';
-import { fileModeOf } from '../disk/file-modes.ts';
+import { fileModeOf, protectDirectory } from '../disk/file-modes.ts';
 import { isMissing, isOutOfSpace, toStorageError } from '../disk/storage-errors.ts';
 import { topEntryOf } from '../paths.ts';
 import { type Change, ChangeApplier, type ChangeWriter } from './change.ts';
@@ -93,9 +93,8 @@ export class PoolWriter implements ChangeWriter {
       case 'setModified':
         return promisify(utimes)(path, change.modifiedMs / 1000, change.modifiedMs / 1000);
       case 'createDirectory':
-        // This is queued only if a partition is deleted and created again during a roll. Otherwise it is synchronous
-        // too.
-        return this.#disk.makeDirectory(path);
+        await promisify(mkdir)(path, { recursive: true });
+        return protectDirectory(path);
       case 'close':
         return undefined;
     }
