@@ -5,7 +5,7 @@
  * Large changes, such as a topic with a thousand partitions, are applied in slices that yield to the event loop.
  * Source: kafka.server.ReplicaManager.applyDelta.
  */
-import { type Clock, type Logger, partitionName, StorageError, type Timer } from '@skarab/base';
+import { type Clock, type Logger, mapSliced, partitionName, StorageError, type Timer } from '@skarab/base';
 import type { TopicConfig } from '@skarab/config';
 import type { LogManager, PartitionLog } from '@skarab/log';
 import {
@@ -84,13 +84,14 @@ export class ReplicaManager {
   start(): void {
     const { environment, replicas, clock } = this.#options;
     this.#isrTimer = clock.after(environment.lagTimeMaxMs() / 2, () => {
-      for (const partition of replicas.all()) partition.shrinkIsr();
+      void mapSliced(clock, replicas.all(), (partition) => this.#isrTimer !== undefined && partition.shrinkIsr());
       this.start();
     });
   }
 
   stop(): void {
     this.#isrTimer?.cancel();
+    this.#isrTimer = undefined;
   }
 
   /** Registers the listener for the partitions of a topic. */

@@ -54,6 +54,7 @@ export interface MaintenanceOwner
   readonly host: { readonly appended: Set<PartitionLog> };
   /** Returns all logs in online log directories. */
   logs(): PartitionLog[];
+  logsWithFlushMs(): PartitionLog[];
   onlineLogDirectories(): LogDirectory[];
   /**
    * True if the periodic retention task must skip this log, because the cleaner applies its retention or is currently
@@ -152,7 +153,7 @@ export class LogMaintenance {
 
   async #flushByTime(): Promise<void> {
     const nowMs = this.#owner.clock.nowMs();
-    const due = this.#owner.logs().filter((log) => nowMs - log.lastFlushMs >= log.config.flushMs);
+    const due = this.#owner.logsWithFlushMs().filter((log) => nowMs - log.lastFlushMs >= log.config.flushMs);
     await this.#forEachLog(due, (log) => log.flush());
   }
 

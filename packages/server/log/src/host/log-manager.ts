@@ -38,6 +38,8 @@ export class LogManager implements MaintenanceOwner {
   readonly #current = new LogTable();
   readonly #future = new LogTable();
   readonly #partitionDirectories: PartitionDirectories;
+  /** The names of the logs that have `flush.ms`. Undefined if that may have changed. */
+  #withFlushMs: string[] | undefined;
   #maintenance: LogMaintenance | null = null;
   #monitors: SpaceMonitor[] = [];
   #cleaner: LogCleaner | null = null;
@@ -162,6 +164,13 @@ export class LogManager implements MaintenanceOwner {
     return [...this.#current.values(), ...this.#future.values()];
   }
 
+  logsWithFlushMs(): PartitionLog[] {
+    this.#withFlushMs ??= [...this.#current.values()].flatMap(({ name, config }) =>
+      Number.isFinite(config.flushMs) ? name : [],
+    );
+    return this.#withFlushMs.flatMap((name) => [this.#current.get(name) ?? [], this.#future.get(name) ?? []].flat());
+  }
+
   /** Returns the logs in a log directory, including future ones. */
   logsIn(logDir: string): PartitionLog[] {
     return this.logs().filter((log) => log.logDir === logDir);
@@ -178,6 +187,7 @@ export class LogManager implements MaintenanceOwner {
     if (known !== undefined) return known;
     const log = this.#partitionDirectories.create(topicPartition, name, options);
     this.#current.set(name, log);
+    this.#withFlushMs = undefined;
     return log;
   }
 
@@ -191,6 +201,7 @@ export class LogManager implements MaintenanceOwner {
 
   /** Applies a changed topic configuration to the partition's log and future log. */
   updateConfig(topicPartition: TopicPartition, config: LogConfig): void {
+    this.#withFlushMs = undefined;
     this.get(topicPartition)?.updateConfig(config);
     this.getFuture(topicPartition)?.updateConfig(config);
   }

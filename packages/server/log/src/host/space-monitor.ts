@@ -15,6 +15,8 @@ interface MonitoredLogs {
 }
 
 const CHECK_INTERVAL_MS = 1000;
+/** The sizes of more logs than this are added up less often, so that idle logs cost no CPU time. */
+const LOGS_PER_CHECK = 250;
 /** The ballast grows only while the free space is this multiple of it, so that it never fills the disk itself. */
 const MIN_FREE_BALLASTS = 1.5;
 
@@ -23,6 +25,7 @@ export class SpaceMonitor {
   readonly #logDir: string;
   readonly #logs: MonitoredLogs | undefined;
   #timer: Timer | undefined;
+  #checksToSkip = 0;
 
   /** Omit `logs` for a directory that has only the metadata log. */
   constructor(host: LogHost, logDir: string, logs?: MonitoredLogs) {
@@ -54,7 +57,9 @@ export class SpaceMonitor {
   async #check(): Promise<void> {
     const host = this.#host;
     const logDir = this.#logDir;
-    const space = host.spaceOf(logDir).measure(this.#logs?.usage());
+    const usage = this.#checksToSkip-- > 0 ? undefined : this.#logs?.usage();
+    if (usage !== undefined) this.#checksToSkip = Math.floor(usage.count / LOGS_PER_CHECK);
+    const space = host.spaceOf(logDir).measure(usage);
     if (space.surplusBytes < 0) {
       await this.#logs?.applyRetention();
       if (this.#isActive) await host.deleteNow(logDir);
