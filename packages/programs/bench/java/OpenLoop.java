@@ -19,6 +19,7 @@ final class OpenLoop {
     private static final long DRAIN_NANOS = 60_000_000_000L;
     private final Options o;
     private final int consumers;
+    private final boolean isKeyed;
     private final Payloads payloads;
     private final Workers workers = new Workers();
     private final AtomicLong failures = new AtomicLong();
@@ -31,6 +32,7 @@ final class OpenLoop {
     OpenLoop(Options o) {
         this.o = o;
         consumers = o.text("follow", "true").equals("true") ? o.number("consumers", 1) : 0;
+        isKeyed = o.text("keyed", "false").equals("true");
         payloads = new Payloads(o.size());
     }
 
@@ -52,7 +54,7 @@ final class OpenLoop {
 
             Driver.begin();
             long start = System.nanoTime();
-            long lastDue = send(producers, total, o.text("sticky", "false").equals("true"));
+            long lastDue = send(producers, total, isKeyed || o.text("sticky", "false").equals("true"));
             double seconds = (System.nanoTime() - start) / 1e9;
             awaitConsumers();
             double lagMs = (System.nanoTime() - lastDue) / 1e6;
@@ -68,16 +70,17 @@ final class OpenLoop {
     }
 
     /**
-     * Sends records to the partitions in turn, or to those that the sticky partitioner chooses, and waits for their
+     * Sends records to the partitions in turn, or to those that the producer chooses, and waits for their
      * acknowledgements. Returns the time at which the last record was due.
      */
-    private long send(Producers producers, long count, boolean isSticky) {
+    private long send(Producers producers, long count, boolean usesPartitioner) {
         Pacer pacer = new Pacer(o.decimal("rate", 20_000), o.big("tickNanos", 1));
         int partitions = o.partitions();
         for (long i = 0; i < count; i++) {
             long due = pacer.await(i);
-            Integer partition = isSticky ? null : (int) (i / producers.count() % partitions);
-            ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(o.topic(), partition, null, payloads.stamped(i, due));
+            Integer partition = usesPartitioner ? null : (int) (i / producers.count() % partitions);
+            byte[] key = isKeyed ? ByteBuffer.allocate(Long.BYTES).putLong(i).array() : null;
+            ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(o.topic(), partition, key, payloads.stamped(i, due));
             producers.get((int) (i % producers.count())).send(record, (metadata, error) -> {
                 if (error != null) failures.incrementAndGet();
                 else acks.add(System.nanoTime() - due);

@@ -4,10 +4,11 @@ import { parseOptions } from './options.ts';
 
 const at = new Date('2026-01-02T03:04:05.678Z');
 
-test('only the default run has a time limit, which is less than 20 minutes', () => {
+test('the default run is limited to 40 minutes, and other runs only by --minutes', () => {
   const options = parseOptions([], at);
   assert.deepEqual([options.systems, options.scenarios], [['skarab', 'jvm'], undefined]);
-  assert.ok(options.limitSeconds < 1200);
+  assert.ok(options.limitSeconds < 2400);
+  assert.equal(parseOptions(['--all', '--minutes', '2'], at).limitSeconds, 120);
   assert.match(options.jsonFile, /bench-results[/\\]2026-01-02T03-04-05-678Z\.json$/);
   for (const args of [['--all'], ['--scenario', 'production'], ['--rounds', '20']])
     assert.equal(parseOptions(args, at).limitSeconds, Number.POSITIVE_INFINITY);

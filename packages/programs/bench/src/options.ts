@@ -10,13 +10,15 @@ import { resultsDirectory } from './systems/repository.ts';
 
 export interface BenchOptions {
   readonly systems: readonly SystemName[];
+  /** The checkout that the system `baseline` runs. */
+  readonly baselineDirectory: string | undefined;
   /**
    * Name patterns, where `*` matches any characters. Undefined selects the scenarios of the default or the full run.
    */
   readonly scenarios: readonly string[] | undefined;
   readonly runsAll: boolean;
   readonly isQuick: boolean;
-  /** The time for all scenarios together. It is infinite except in the default run. */
+  /** The time for all scenarios together. It is infinite except in the default run, and with `--minutes`. */
   readonly limitSeconds: number;
   /** Compares client libraries instead of brokers. */
   readonly comparesClients: boolean;
@@ -45,7 +47,7 @@ export interface BenchOptions {
 
 export const usage = `Usage: npm run bench -- [options]
 
-Without options, it compares Skarab with JVM Kafka in the default scenarios, which takes at most 20 minutes.
+Without options, it compares Skarab with JVM Kafka in the default scenarios, which takes at most 40 minutes.
 
   --all              run the full catalogue of scenarios; about four hours
   --clients          compare client libraries for Node.js, on the first of the systems; about half an hour
@@ -61,6 +63,8 @@ Without options, it compares Skarab with JVM Kafka in the default scenarios, whi
   --quick            a smoke test with one node, short runs and almost no warm-up; about two minutes
   --scenario A,B     run only these scenarios; * matches any characters
   --systems A,B      any of ${systemNames.join(', ')}; the first is compared with the others; default: skarab,jvm
+  --baseline DIR     compare with the built checkout of Skarab in DIR instead of JVM Kafka; it is the system baseline
+  --minutes N        shorten warm-ups and drop rounds to end in time; the minimum warm-up and four rounds always run
   --rounds N         measured runs per scenario and system; default: up to 12, with --all 6, with --quick 1, in the other benchmarks 3
   --seconds N        length of a run, which latency scenarios double; default: 2, with --quick 1.2, in the other benchmarks 5
   --work DIR         parent of the servers' data directories; default: the system's temporary directory
@@ -68,8 +72,8 @@ Without options, it compares Skarab with JVM Kafka in the default scenarios, whi
   --list             list the scenarios and exit
 `;
 
-/** This leaves half a minute of the 20 minutes for the build, and for a last round that is slow. */
-const LIMIT_SECONDS = 1170;
+/** This leaves half a minute of the 40 minutes for the build, and for a last round that is slow. */
+const LIMIT_SECONDS = 2370;
 
 const DEFAULT: RunSize = {
   seconds: 2,
@@ -123,6 +127,8 @@ export function parseOptions(args: readonly string[], now: Date): BenchOptions {
       all: { type: 'boolean', default: false },
       scenario: { type: 'string' },
       systems: { type: 'string' },
+      baseline: { type: 'string' },
+      minutes: { type: 'string' },
       rounds: { type: 'string' },
       seconds: { type: 'string' },
       work: { type: 'string' },
@@ -142,13 +148,19 @@ export function parseOptions(args: readonly string[], now: Date): BenchOptions {
 
   const lifecycleRounds = values.rounds === undefined ? base.lifecycleRounds : rounds;
   const seconds = parsePositive('--seconds', values.seconds, base.seconds);
+  const minutes = parsePositive(
+    '--minutes',
+    values.minutes,
+    isDefaultRun ? LIMIT_SECONDS / 60 : Number.POSITIVE_INFINITY,
+  );
 
   return {
-    systems: parseSystems(values.systems ?? 'skarab,jvm'),
+    systems: parseSystems(values.systems ?? (values.baseline === undefined ? 'skarab,jvm' : 'skarab,baseline')),
+    baselineDirectory: values.baseline,
     scenarios: values.scenario?.split(','),
     runsAll: values.all,
     isQuick: values.quick,
-    limitSeconds: isDefaultRun ? LIMIT_SECONDS : Number.POSITIVE_INFINITY,
+    limitSeconds: 60 * minutes,
     comparesClients: values.clients,
     measuresGateway: values.gateway,
     measuresRebalancer: values.rebalancer,

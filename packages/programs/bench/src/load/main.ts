@@ -4,6 +4,7 @@
  *   raw-produce bootstrap=HOST:PORT topic=NAME partitions=12 size=65536 connections=1 window=8 seconds=5 acks=-1
  *   [requests=N]
  *   raw-fetch   … batches=N (the batches per partition, which raw-produce must have written with the same size)
+ *   backfill    bootstrap=HOST:PORT topic=NAME partitions=12 connections=4 seconds=5
  *   handshakes  bootstrap=HOST:PORT caFile=PEM-FILE connections=16 seconds=5
  *   logins      bootstrap=HOST:PORT mechanism=PLAIN user=NAME password=TEXT connections=16 seconds=5
  *
@@ -25,6 +26,7 @@ import {
 } from '@skarab/load';
 import { type ApiInfo, fetchApi, produceApi } from '@skarab/protocol';
 import { parseAddress } from '../wire/address.ts';
+import { backfill } from './backfill.ts';
 import { handshakes } from './handshakes.ts';
 import { logins } from './logins.ts';
 
@@ -75,6 +77,8 @@ async function run(load: string, options: Options): Promise<RawLoadResult> {
     };
     return logins(loginOptions, marks);
   }
+
+  if (load === 'backfill') return backfill(await resolveOptions(options, fetchApi), marks);
 
   const isProduce = load === 'raw-produce';
   if (!isProduce && load !== 'raw-fetch') throw new Error(`unknown load ${load}`);

@@ -59,17 +59,22 @@ export function renderChart(all: readonly Published[]): string {
     y += ROW_HEIGHT;
   }
 
-  const height = y + 46;
-  return [
-    `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}" role="img">`,
-    '<title>Skarab compared with JVM Kafka</title>',
-    `<style>${STYLE}</style>`,
-    `<rect class="card" x=".5" y=".5" width="${WIDTH - 1}" height="${height - 1}" rx="8"/>`,
+  return renderImage('Skarab compared with JVM Kafka', y + 46, [
     text(xOf(0) - 10, 24, 'loss ink end', '← JVM Kafka is better'),
     text(xOf(0) + 10, 24, 'win ink', 'Skarab is better →'),
     ...shapes,
     ...ticks.map((tick) => text(xOf(tick), y + 2, 'tick', tick === 0 ? 'equal' : `${2 ** Math.abs(tick)}×`)),
     text(WIDTH / 2, y + 27, 'tick', 'Bars are 95 % confidence intervals.'),
+  ]);
+}
+
+export function renderImage(title: string, height: number, shapes: readonly string[]): string {
+  return [
+    `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}" role="img">`,
+    `<title>${title}</title>`,
+    `<style>${STYLE}</style>`,
+    `<rect class="card" x=".5" y=".5" width="${WIDTH - 1}" height="${height - 1}" rx="8"/>`,
+    ...shapes,
     '</svg>\n',
   ].join('\n');
 }
@@ -88,5 +93,5 @@ function renderRow(row: SummaryRow, y: number, xOf: (doublings: number) => numbe
 }
 
 /** `y` is the middle of the line. */
-const text = (x: number, y: number, classes: string, content: string): string =>
+export const text = (x: number, y: number, classes: string, content: string): string =>
   `<text class="${classes}" x="${x}" y="${y + 4}">${content}</text>`;

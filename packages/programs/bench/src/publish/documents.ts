@@ -4,6 +4,7 @@ import { basename } from 'node:path';
 import { publishedFile } from '../systems/repository.ts';
 import { renderChart } from './chart.ts';
 import { fillResults } from './markdown.ts';
+import { PARTITIONS_PLOT, renderPartitionsPlot } from './partitions-plot.ts';
 import type { Published } from './published.ts';
 
 const CHART = 'docs/benchmarks.svg';
@@ -17,5 +18,6 @@ export function benchmarkDocuments(): Record<string, (old: string) => string> {
     'README.md': (old) => fillResults(old, published, CHART),
     'docs/benchmarks.md': (old) => fillResults(old, published, basename(CHART)),
     [CHART]: () => renderChart(published),
+    [`docs/${PARTITIONS_PLOT}`]: () => renderPartitionsPlot(published),
   };
 }

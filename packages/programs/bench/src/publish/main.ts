@@ -1,22 +1,24 @@
 /**
- * `npm run bench:publish [-- FILE]`: copies the default scenarios of a run into docs/benchmarks.json, and regenerates
- * the documents. The published results of other scenarios stay. FILE defaults to the newest file in bench-results/.
+ * `npm run bench:publish [-- FILE]`: copies the scenarios of a run that have a block in docs/benchmarks.md into
+ * docs/benchmarks.json, and regenerates the documents. The published results of other scenarios stay. FILE defaults to
+ * the newest file in bench-results/.
  */
 import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { describeError, type Report } from '../report/report.ts';
-import { DEFAULT_SECONDS } from '../scenarios/catalogue.ts';
-import { docsProgram, publishedFile, resultsDirectory } from '../systems/repository.ts';
+import { docsProgram, publishedFile, resultsDirectory, resultsPage } from '../systems/repository.ts';
 import { readPublished } from './documents.ts';
+import { scenariosShownIn } from './markdown.ts';
 import { formatPublished, merge, type Published, toPublished } from './published.ts';
 
 function publish(file: string | undefined): void {
   if (file === undefined) throw new Error('there are no results; run `npm run bench` first, or name a JSON file');
   const report = JSON.parse(readFileSync(file, 'utf8')) as Report;
   if (report.settings['quick'] === true) throw new Error(`${file} is from a quick run, whose servers were not warm`);
-  const results = report.scenarios.filter(({ name }) => DEFAULT_SECONDS.has(name));
+  const shown = scenariosShownIn(readFileSync(resultsPage, 'utf8'));
+  const results = report.scenarios.filter(({ name }) => shown.has(name));
   if (results.length === 0)
-    throw new Error(`${file} has none of the default scenarios; see \`npm run bench -- --list\``);
+    throw new Error(`no scenario of ${file} has a results block in ${resultsPage}; add one first`);
 
   console.log(`publishing ${file}`);
   const fresh: Published[] = [];

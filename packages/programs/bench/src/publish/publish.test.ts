@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Report, Run, ScenarioResult } from '../report/report.ts';
 import { DEFAULT_SECONDS, selectScenarios } from '../scenarios/catalogue.ts';
+import { resultsPage } from '../systems/repository.ts';
 import { renderChart } from './chart.ts';
-import { fillResults } from './markdown.ts';
+import { fillResults, scenariosShownIn } from './markdown.ts';
+import { renderPartitionsPlot } from './partitions-plot.ts';
 import { formatPublished, merge, toPublished } from './published.ts';
 import { summaryGroups } from './summary-rows.ts';
 
@@ -84,10 +85,30 @@ test('the chart has wins on the right and losses on the left, whichever directio
   assert.ok(xOf(/class="win">.*cx="(\d+)"/) > equal && xOf(/class="loss">.*cx="(\d+)"/) < equal);
 });
 
-test('every default scenario has a block in docs/benchmarks.md, and all but that of tail latency are in the summary', () => {
-  const page = readFileSync(join(import.meta.dirname, '../../../../../docs/benchmarks.md'), 'utf8');
-  const blocks = Array.from(page.matchAll(/<!-- results: (\S+) -->/g), ([, name]) => name);
-  assert.deepEqual(blocks, ['summary', ...DEFAULT_SECONDS.keys()]);
-  for (const name of DEFAULT_SECONDS.keys())
-    assert.equal(summaryGroups([published(name)]).length, name === 'open-loop-20k' ? 0 : 1, name);
+test('every default scenario has a block in docs/benchmarks.md, and the metrics that the summary needs', () => {
+  assert.ok(scenariosShownIn(readFileSync(resultsPage, 'utf8')).isSupersetOf(DEFAULT_SECONDS));
+  assert.deepEqual(
+    [...DEFAULT_SECONDS.keys()].filter((name) => summaryGroups([published(name)]).length === 0),
+    ['idle-partitions-0', 'idle-partitions-1000', 'idle-partitions-4000', 'open-loop-20k'],
+  );
+});
+
+test('a block selects any scenario for publication, and a misspelled one is rejected', () => {
+  assert.deepEqual([...scenariosShownIn(`${block('summary')}\n${block('tls-handshakes')}`)], ['tls-handshakes']);
+  assert.throws(() => scenariosShownIn(block('tls-handshake')), /names no scenario/);
+});
+
+test('the plot of idle partitions has a point for each published count, and is linked only if it exists', () => {
+  const series = block('idle-partitions');
+  assert.equal(renderPartitionsPlot([published('cold-start')]), '');
+  assert.equal(fillResults(series, [published('cold-start')], ''), series);
+
+  const all = [published('idle-partitions-10000'), published('idle-partitions-0', { ...twice, skarab: twice.jvm })];
+  assert.match(fillResults(series, all, ''), /partitions\.svg.*\*0 idle.* 1\.00×.*\*10,000 idle.* 2\.00×/s);
+  assert.match(renderPartitionsPlot(all), /"loss">\n.*"M45 155L335 155"[\s\S]*"win">\n.*"M45 155L335 70"/);
+});
+
+test('a backfill has a caveat only if its disk was not throttled', () => {
+  assert.deepEqual(published('backfill').caveats, []);
+  assert.deepEqual(published('backfill', { ...twice, jvm: [0, 0, 0, 0] }).caveats, ['The disk was not throttled.']);
 });

@@ -81,7 +81,12 @@ function caveatsOf({ runs, notWarm }: ScenarioResult): string[] {
     ];
   });
   const isDisturbed = disturbed >= runs.length / 4;
-  return [...bySystem, ...(isDisturbed ? [`Other processes disturbed ${disturbed} of ${runs.length} runs.`] : [])];
+  const isUnthrottled = runs.some(({ measurement }) => measurement.diskLimitMbPerSecond === 0);
+  return [
+    ...bySystem,
+    ...(isUnthrottled ? ['The disk was not throttled.'] : []),
+    ...(isDisturbed ? [`Other processes disturbed ${disturbed} of ${runs.length} runs.`] : []),
+  ];
 }
 
 /** Returns the published scenarios, in which `fresh` ones replace those of the same name. */

@@ -1,6 +1,6 @@
 /**
- * The rows of the README's table and of the chart. They are chosen in advance, whoever wins them. Tail latencies are
- * not among them, because their ratios do not repeat from run to run.
+ * The rows of the README's table and of the chart. They are chosen in advance, whoever wins them. The only tail
+ * latency is that beside backfills, which the disk causes. The ratios of the others do not repeat from run to run.
  */
 import { type MetricName, metrics } from '../report/metrics.ts';
 import { type Ratio, type Verdict, verdictOf } from '../stats/ratio.ts';
@@ -14,6 +14,15 @@ const GROUPS: Readonly<Record<string, readonly (readonly [scenario: string, metr
   'Replication without TLS, at a fixed rate': [
     ['replication', 'brokerUsPerRecord', 'CPU time per record, three replicas'],
     ['replication', 'singleReplicaUsPerRecord', 'CPU time per record, one replica'],
+  ],
+  'Three nodes, three replicas, light traffic in small batches': [
+    ['small-batches', 'brokerUsPerRecord', 'CPU time per record, 100 active partitions'],
+    ['idle-partitions-10000', 'brokerUsPerRecord', 'CPU time per record, 10,000 idle partitions'],
+    ['idle-partitions-10000', 'p50Ms', 'Median latency, 10,000 idle partitions'],
+  ],
+  'One node, while four backfills read from the disk': [
+    ['backfill', 'p99Ms', 'p99 latency of live traffic'],
+    ['backfill', 'backfillMbPerSecond', 'Throughput of the backfills'],
   ],
   'One node': [
     ['produce-1k', 'recordsPerSecond', 'Produce 1 KiB records, one producer'],

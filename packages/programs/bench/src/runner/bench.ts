@@ -24,6 +24,7 @@ import { runLifecycle } from './run-lifecycle.ts';
 import { LoadRunner } from './run-load.ts';
 import { Schedule } from './schedule.ts';
 import { ServerPool } from './server-pool.ts';
+import { planSteps } from './steps.ts';
 
 const QUICK_NOTE = 'This was a quick run. Its servers were not warm, which hurts the JVM most: do not quote it.';
 /** The expected duration of a scenario outside the default run. */
@@ -34,7 +35,7 @@ export class Bench {
   readonly #progress: Progress;
   readonly #workDirectory: string;
   readonly #servers: ServerPool;
-  readonly #results: ScenarioResult[] = [];
+  readonly #results = new Map<string, ScenarioResult>();
   readonly #commit = describeCommit();
   readonly #startedAt = new Date();
   readonly #startMs = now();
@@ -48,34 +49,36 @@ export class Bench {
 
   /** Runs the scenarios and prints their tables. Resolves with true if no run failed. */
   async run(selected: readonly Scenario[], print: (lines: readonly string[]) => void): Promise<boolean> {
-    const { isQuick, limitSeconds } = this.#options;
-    const schedule = new Schedule(
-      selected.map(({ name }) => DEFAULT_SECONDS.get(name) ?? USUAL_SECONDS),
-      limitSeconds,
-    );
+    const { isQuick, limitSeconds, baselineDirectory } = this.#options;
     this.#progress.print(`skarab runs from ${describeSkarab()}`);
     this.#progress.print('preparing JVM Kafka, the Java driver and the raw load generator');
     const installation = await JvmInstallation.open();
-    const systems = this.#options.systems.map((name) => systemOf(name, installation));
+    const systems = this.#options.systems.map((name) => systemOf(name, installation, baselineDirectory));
+    const steps = planSteps(selected, systems);
+    const secondsOf = ({ name }: Scenario): number => DEFAULT_SECONDS.get(name) ?? USUAL_SECONDS;
+    const schedule = new Schedule(
+      steps.map((step) => (secondsOf(step.scenario) * step.systems.length) / systems.length),
+      limitSeconds,
+    );
     const start = () => startLoads(installation, this.#workDirectory, isQuick ? 0.3 : 1);
     let loads = await start();
 
     try {
-      for (const [index, scenario] of selected.entries()) {
+      for (const [index, step] of steps.entries()) {
+        const { scenario } = step;
         if (loads.driver.hasEnded || loads.raw.hasEnded) {
           await loads.close();
           loads = await start();
         }
 
         const minutes = Math.ceil(schedule.secondsLeft(index, this.#elapsedSeconds) / 60);
-        this.#progress.print(
-          `scenario ${index + 1} of ${selected.length}, about ${minutes} min left: ${scenario.name}`,
-        );
+        this.#progress.print(`step ${index + 1} of ${steps.length}, about ${minutes} min left: ${scenario.name}`);
         const deadlineMs = this.#startMs + 1000 * schedule.deadlineOf(index, this.#elapsedSeconds);
-        const result = await this.#runScenario(scenario, systems, loads, deadlineMs);
-        this.#results.push(result);
+        const result = await this.#runScenario(scenario, step.systems, loads, deadlineMs);
+        if (step.endsSeries) await this.#servers.kill(step.systems[0]!);
+        this.#results.set(scenario.name, result);
         this.#save();
-        print(renderScenario(result, this.#options.systems));
+        if (step.systems.at(-1) === systems.at(-1)) print(renderScenario(result, this.#options.systems));
       }
       print(renderOverview(this.#report()));
       if (isQuick) print([QUICK_NOTE, '']);
@@ -84,7 +87,7 @@ export class Bench {
       await loads.close();
     }
 
-    return this.#results.every(({ runs }) => runs.every(({ error }) => error === undefined));
+    return this.#results.values().every(({ runs }) => runs.every(({ error }) => error === undefined));
   }
 
   get #elapsedSeconds(): number {
@@ -101,9 +104,11 @@ export class Bench {
     const { name, about, metrics } = scenario;
     const servers = this.#servers;
     const capable = systems.filter(({ storesRecords }) => storesRecords || !scenario.needsStorage);
-    const runs: Run[] = [];
-    const warmupRuns: Run[] = [];
-    const notWarm: string[] = [];
+    // In a series, other systems may have run this scenario already.
+    const earlier = this.#results.get(name);
+    const runs = [...(earlier?.runs ?? [])];
+    const warmupRuns = [...(earlier?.warmupRuns ?? [])];
+    const notWarm = [...(earlier?.notWarm ?? [])];
     const recordIn = (list: Run[]) => (run: Run) => {
       list.push(run);
       this.#progress.print(runLine(scenario, run));
@@ -144,7 +149,7 @@ export class Bench {
       machine: describeMachine(this.#workDirectory),
       settings: { skarab: describeSkarab(), quick: isQuick, ...runSize },
       systems,
-      scenarios: this.#results,
+      scenarios: [...this.#results.values()],
     };
   }
 }

@@ -83,7 +83,8 @@ export class LoadRunner {
   async #warmUp(system: SystemUnderTest, later: readonly SystemUnderTest[], systemCount: number): Promise<void> {
     const { runSize, onRun, onWarmupRun, onNotWarm } = this.#context;
     const deadlineMs = later.reduce((ms, one) => ms - 1000 * this.#dueSecondsOf(one), this.#context.deadlineMs);
-    const reservedRuns = RESERVED_ROUNDS * systemCount + RESERVED_WARMUP_RUNS * later.length + 2;
+    const rounds = Math.min(RESERVED_ROUNDS, runSize.rounds);
+    const reservedRuns = rounds * systemCount + RESERVED_WARMUP_RUNS * later.length + 2;
     let dueSeconds = this.#dueSecondsOf(system);
     const runs: Measurement[] = [];
 

@@ -42,6 +42,12 @@ export class ServerPool {
     await server?.discard();
   }
 
+  /** Kills the system's server, but keeps its data: deleting thousands of files would slow down later file creation. */
+  async kill(system: SystemUnderTest): Promise<void> {
+    await this.#servers.get(system.name)?.server.kill();
+    this.#servers.delete(system.name);
+  }
+
   /** Kills all servers that are not of this kind, and removes their data. */
   async keepOnly(kind: ServerKind | undefined): Promise<void> {
     for (const [name, running] of this.#servers) {

@@ -2,6 +2,7 @@
  * Lists all scenarios in the order in which they run.
  */
 import { hostScenarios } from './all-cores.ts';
+import { backfill } from './backfill.ts';
 import { clusterScenarios } from './cluster.ts';
 import { clusterPartitions } from './cluster-partitions.ts';
 import { consumeScenarios } from './consume.ts';
@@ -15,14 +16,17 @@ import { produceScenarios } from './produce.ts';
 import { rawScenarios } from './raw.ts';
 import { saslScenarios } from './sasl.ts';
 import type { Scenario } from './scenario.ts';
+import { smallRequestScenarios } from './small-requests.ts';
 import { tlsScenarios } from './tls.ts';
 
 export const scenarios: readonly Scenario[] = [
   ...fixedRateScenarios,
+  ...smallRequestScenarios,
   ...produceScenarios,
   ...consumeScenarios,
   ...latencyScenarios,
   ...rawScenarios,
+  backfill,
   ...fairnessScenarios,
   ...tlsScenarios,
   ...saslScenarios,
@@ -41,12 +45,18 @@ export const scenarios: readonly Scenario[] = [
 export const DEFAULT_SECONDS: ReadonlyMap<string, number> = new Map([
   ['production', 400],
   ['replication', 230],
+  ['small-batches', 240],
+  ['idle-partitions-0', 130],
+  ['idle-partitions-1000', 140],
+  ['idle-partitions-4000', 180],
+  ['idle-partitions-10000', 270],
   ['produce-1k', 120],
   ['produce-100b-4c', 60],
   ['produce-100k-4c', 60],
   ['consume-1k', 75],
   ['raw-fetch-64k-16conn', 65],
   ['open-loop-20k', 90],
+  ['backfill', 240],
   ['cold-start', 60],
 ]);
 
@@ -59,7 +69,7 @@ export const DEFAULT_SECONDS: ReadonlyMap<string, number> = new Map([
 export function selectScenarios(selection: 'default' | 'quick' | 'all' | readonly string[]): Scenario[] {
   if (selection === 'all') return scenarios.filter(({ set }) => set === 'full');
   if (selection === 'quick')
-    return selectScenarios('default').filter((one) => !fixedRateScenarios.some(({ name }) => name === one.name));
+    return selectScenarios('default').filter((one) => one.kind !== 'load' || one.server === undefined);
   if (selection !== 'default') return selectByName(scenarios, selection);
   return [...DEFAULT_SECONDS.keys()].flatMap((name) => selectByName(scenarios, [name]));
 }

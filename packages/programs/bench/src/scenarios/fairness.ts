@@ -88,7 +88,7 @@ async function besideNeighbour(target: Target, load: Neighbour['load'], options:
   };
 
   const [measured, beside] = await Promise.all([
-    measure(loads.driver, 'open-loop', { ...small, seconds }, server.pids),
+    measure(loads.driver, 'open-loop', { ...small, seconds }, server.pids, loads.raw),
     neighbour,
   ]);
   await server.deleteTopic(name);

@@ -11,6 +11,13 @@ import type { Measurement } from '../report/metrics.ts';
 /** How long a load may take beyond its `seconds`. It exceeds the Java producer's delivery timeout. */
 const GRACE_MS = 150_000;
 
+/** A second load process that is part of the scenario. Its CPU time counts as the client's, not as a disturbance. */
+interface Neighbour {
+  readonly pid: number;
+  /** Called when the measured part begins. */
+  onBegin?(): void;
+}
+
 /**
  * Runs a load and measures the server. CPU and memory are totals of its nodes. A JVM's compiler threads don't count as
  * CPU time of the broker, because they would be idle in a JVM that has run for days.
@@ -20,10 +27,12 @@ export async function measure(
   name: string,
   options: Options,
   brokerPids: readonly number[],
+  neighbour?: Neighbour,
 ): Promise<Measurement> {
+  const clients = neighbour === undefined ? [load] : [load, neighbour];
   const read = () => ({
     brokers: brokerPids.map(readCpu),
-    client: cpuSecondsOf(load.pid) ?? Number.NaN,
+    client: sum(clients.map(({ pid }) => cpuSecondsOf(pid) ?? Number.NaN)),
     machine: machineBusySeconds() ?? Number.NaN,
     delayedAcks: delayedAcks() ?? Number.NaN,
   });
@@ -34,6 +43,7 @@ export async function measure(
   const result: Measurement = await load.run(name, options, Number(options['seconds'] ?? 0) * 1000 + GRACE_MS, {
     onBegin: () => {
       begin = read();
+      neighbour?.onBegin?.();
     },
     onEnd: () => {
       end = read();

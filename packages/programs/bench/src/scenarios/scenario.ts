@@ -48,6 +48,11 @@ interface Common extends ScenarioInfo {
   readonly set: 'full' | 'extra';
   /** The scenario reads its records back, so it can't run on the null broker. */
   readonly needsStorage: boolean;
+  /**
+   * The scenarios of a series build on each other's server, and are published together. That server uses CPU time even
+   * without load, so the systems do not alternate: each runs the whole series, and is then stopped.
+   */
+  readonly series?: string;
 }
 
 /** A load that runs repeatedly against a running server. */

@@ -3,13 +3,22 @@
  * of its start script or with a small heap.
  */
 import { availableParallelism } from 'node:os';
+import { resolve } from 'node:path';
 import { aivenProperties } from './aiven-plugin.ts';
 import type { JvmInstallation } from './jvm-installation.ts';
 import type { NodeFiles } from './node-files.ts';
 import { nullBrokerProgram, skarabProgram, skarabScripts } from './repository.ts';
 import { CLUSTER_ID, type SystemUnderTest } from './system.ts';
 
-export const systemNames = ['skarab', 'skarab-threads', 'skarab-4-nodes', 'jvm', 'jvm-256m', 'null'] as const;
+export const systemNames = [
+  'skarab',
+  'skarab-threads',
+  'skarab-4-nodes',
+  'jvm',
+  'jvm-256m',
+  'null',
+  'baseline',
+] as const;
 
 export type SystemName = (typeof systemNames)[number];
 
@@ -60,6 +69,16 @@ const threadedSystem: SystemUnderTest = {
   }),
 };
 
+/** Runs Skarab from another checkout, to measure the effect of a change. */
+const baselineSystem = (directory: string): SystemUnderTest => ({
+  name: 'baseline',
+  storeProperties: skarabSystem.storeProperties!,
+  storesRecords: true,
+  minWarmupSeconds: SKARAB_WARMUP_SECONDS,
+  formatCommand: (files) => ({ program: resolve(directory, 'bin/kafka-storage.sh'), args: formatArgs(files) }),
+  startCommand: (files) => ({ program: resolve(directory, 'bin/kafka-server-start.sh'), args: [files.propertiesFile] }),
+});
+
 /**
  * Returns JVM Kafka's thread settings for all cores. Its defaults of 3 network threads and 8 I/O threads would leave a
  * large machine idle.
@@ -88,7 +107,7 @@ export const nullSystem: SystemUnderTest = {
   startCommand: ({ address }) => ({ program: process.execPath, args: [nullBrokerProgram, String(address.port)] }),
 };
 
-export function systemOf(name: SystemName, installation: JvmInstallation): SystemUnderTest {
+export function systemOf(name: SystemName, installation: JvmInstallation, baselineDirectory?: string): SystemUnderTest {
   switch (name) {
     case 'skarab':
       return skarabSystem;
@@ -102,5 +121,8 @@ export function systemOf(name: SystemName, installation: JvmInstallation): Syste
       return jvm(name, '256m', installation);
     case 'null':
       return nullSystem;
+    case 'baseline':
+      if (baselineDirectory === undefined) throw new Error('the system baseline needs --baseline DIR');
+      return baselineSystem(baselineDirectory);
   }
 }

@@ -52,4 +52,5 @@ export const tieringProgram = join(root, 'tests/interop/tiered/speed/main.ts');
 export const imagesProgram = join(root, 'tests/interop/containers/speed/main.ts');
 export const resultsDirectory = join(root, 'bench-results');
 export const publishedFile = join(root, 'docs/benchmarks.json');
+export const resultsPage = join(root, 'docs/benchmarks.md');
 export const docsProgram = join(root, 'tools/docs/main.ts');
