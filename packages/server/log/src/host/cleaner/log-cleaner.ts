@@ -21,6 +21,7 @@ import {
   type Timer,
   type TopicPartition,
 } from '@skarab/base';
+import { ColdRead, tryReading } from '@skarab/storage';
 import { NO_ROOM } from '../../core/cleaner/cleaned-segment-writer.ts';
 import { type CleanerSettings, defaultCleanerSettings, limitsOf } from '../../core/cleaner/cleaner-settings.ts';
 import { CleaningPlan } from '../../core/cleaner/cleaning-plan.ts';
@@ -32,9 +33,9 @@ import type { LogEnvironment } from '../../core/log-environment.ts';
 import type { LogSegment } from '../../core/log-segment.ts';
 import type { PartitionLog } from '../../core/partition-log.ts';
 import { preloadRetention } from '../../core/retention.ts';
-import { visitLogs } from '../visit-logs.ts';
 import { hasOverflow } from '../../core/segment-split.ts';
 import { discardSplit, writeSplit } from '../split-segment.ts';
+import { visitLogs } from '../visit-logs.ts';
 import { CleanerCheckpoints } from './cleaner-checkpoints.ts';
 import { CleanerMetrics } from './cleaner-metrics.ts';
 import { LoopRunner } from './loop-runner.ts';
@@ -302,7 +303,10 @@ export class LogCleaner {
     let plan: CleaningPlan | null = null;
 
     try {
-      plan = this.#plan(found);
+      const planned = tryReading(() => this.#plan(found));
+      // The log may change during the load, so it is assessed again afterwards.
+      if (planned instanceof ColdRead) return await planned.load().then(() => false);
+      plan = planned;
       // Wait for pending writes, because a cleaner thread reads the files directly and would not see them.
       const written = this.#owner.storage.whenWritten?.(log.logDir);
       if (written !== undefined) await written;
