@@ -43,13 +43,13 @@ export { memoryShare, NODES_ON_HOST_VARIABLE, nodesOnHost } from './host-share.t
 export { KAFKA_VERSION } from './kafka-version.ts';
 export { keepingAlive } from './keeping-alive.ts';
 export { loadLibc } from './libc.ts';
-export { readCached } from './page-cache.ts';
 export { listed } from './listed.ts';
 export { listenError } from './listen-error.ts';
 export { LevelledLogger, LOGGER_LEVELS, type LoggerLevel, LogLevels, ROOT_LOGGER } from './log-levels.ts';
 export { type LogFields, type Logger, silentLogger } from './logger.ts';
 export { nearest } from './nearest.ts';
 export { crypto } from './node-crypto.ts';
+export { readCached } from './page-cache.ts';
 export { PriorityQueue } from './priority-queue.ts';
 export { type Random, seededRandom } from './random.ts';
 export { realTimers } from './real-timers.ts';

@@ -50,7 +50,10 @@ export async function whenRead<Result>(read: () => Result): Promise<Result> {
   }
 }
 
-/** A file calls this once for each read. If the result is true, it must throw a `ColdRead` instead of waiting for its disk. */
+/**
+ * A file calls this once for each read. If the result is true, it must throw a `ColdRead` instead of waiting for its
+ * disk.
+ */
 export const mustNotBlock = (): boolean => readsLeft > 0 && readsLeft-- > 0;
 
 /**

@@ -95,8 +95,8 @@ export interface Storage {
   whenWritten?(path: string): Promise<void> | undefined;
   /**
    * Calls `run`, whose changes are applied later and without blocking the event loop. They must all lie in `directory`,
-   * or create or rename it. Callers see them at once, and further changes in `directory` are applied after them. If one of
-   * them fails, `whenWritten` rejects. Use `deferring` to call this method on any storage.
+   * or create or rename it. Callers see them at once, and further changes in `directory` are applied after them. If one
+   * of them fails, `whenWritten` rejects. Use `deferring` to call this method on any storage.
    */
   defer?<Result>(directory: string, run: () => Result): Result;
   /**

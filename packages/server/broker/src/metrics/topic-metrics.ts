@@ -35,7 +35,7 @@ export function addTopicMetrics(metrics: MetricsRegistry, replicas: ReplicaSet):
   );
   counted(
     'totalfetchrequests',
-    'Partitions read for fetch requests, in total and by topic (TotalFetchRequestsPerSec).',
+    'Partitions read for fetch requests, in total and by topic (TotalFetchRequestsPerSec). Idle partitions of a session are not read.',
     'fetchRequests',
   );
   counted(

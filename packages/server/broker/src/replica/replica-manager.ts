@@ -118,7 +118,8 @@ export class ReplicaManager {
   }
 
   /**
-   * Runs the steps in time slices, then calls `done`. If all steps fit into one slice and need no disk, `done` is called synchronously.
+   * Runs the steps in time slices, then calls `done`. If all steps fit into one slice and need no disk, `done` is
+   * called synchronously.
    */
   run(steps: readonly (() => void)[], done: () => void): void {
     const { clock, logs } = this.#options;

@@ -7,8 +7,8 @@
 import { type Clock, ConcurrencyLimit, KafkaError, withDeadline } from '@skarab/base';
 import type { TimestampAndOffset } from '@skarab/log';
 import { ErrorCode } from '@skarab/protocol';
-import { whenRead } from '@skarab/storage';
 import { RecordTooLargeError } from '@skarab/records';
+import { whenRead } from '@skarab/storage';
 import type { Partition } from '../replica/partition.ts';
 
 const MAX_TIMESTAMP = -3;

@@ -8,8 +8,8 @@ import type { LogState } from './log-state.ts';
 const scheduled = new WeakSet<LogSegment>();
 
 /**
- * Returns true if the batches confirm the largest timestamp of a segment. If the check takes more than a few reads, or would wait for the disk,
- * returns false and continues the check in the background, so that a later call returns true.
+ * Returns true if the batches confirm the largest timestamp of a segment. If the check takes more than a few reads, or
+ * would wait for the disk, returns false and continues the check in the background, so that a later call returns true.
  *
  * @throws StorageError
  */

@@ -192,8 +192,8 @@ export class LogManager implements MaintenanceOwner {
   }
 
   /**
-   * Resolves once a node's only disk has created and renamed the directories of `getOrCreate` and `delete`. Undefined if
-   * there is nothing to wait for.
+   * Resolves once a node's only disk has created and renamed the directories of `getOrCreate` and `delete`. Undefined
+   * if there is nothing to wait for.
    */
   get whenDirectoriesChanged(): Promise<void> | undefined {
     return this.#partitionDirectories.changing;
