@@ -35,6 +35,7 @@ import { LARGE_WRITE_BYTES, type WriteStalls } from './write-stalls.ts';
 
 /** The maximum number of buffers that every platform accepts in one gathered write (`writev`). */
 const MAX_GATHERED = 1024;
+const BLOCKING_MS = 100;
 
 export class DiskFile implements StorageFile, DescriptorOwner {
   readonly #cache: DescriptorCache;
@@ -50,8 +51,8 @@ export class DiskFile implements StorageFile, DescriptorOwner {
   #opening: Promise<void> | undefined;
   /** True if the descriptor was opened in the thread pool. `close` then closes it there too. */
   #isOpenedAhead = false;
-  /** True after a load that did not help. Reads then block, so that they finish or report their error. */
-  #hasFailedToLoad = false;
+  /** For a moment after a load that did not help, reads block, so that they finish or report their error. */
+  #blocksUntilMs = 0;
 
   constructor(path: string, cache: DescriptorCache, stalls: WriteStalls) {
     this.#path = path;
@@ -108,7 +109,8 @@ export class DiskFile implements StorageFile, DescriptorOwner {
 
   read(target: Uint8Array, position: number): number {
     const fd = this.#descriptor(false);
-    let done = mustNotBlock() && !this.#hasFailedToLoad ? this.#readCached(target, position) : 0;
+    let done =
+      mustNotBlock() && this.#blocksUntilMs <= realTimers.monotonicNow() ? this.#readCached(target, position) : 0;
     try {
       while (done < target.length) {
         const count = readSync(fd, target, done, target.length - done, position + done);
@@ -146,7 +148,8 @@ export class DiskFile implements StorageFile, DescriptorOwner {
       () => true,
       () => false,
     );
-    this.#hasFailedToLoad = !hasLoaded || readCached(this.#fd, new Uint8Array(1), position + length - 1) === 'cold';
+    if (!hasLoaded || readCached(this.#fd, new Uint8Array(1), position + length - 1) === 'cold')
+      this.#blocksUntilMs = realTimers.monotonicNow() + BLOCKING_MS;
     this.release();
   }
 
