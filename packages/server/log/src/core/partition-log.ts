@@ -349,8 +349,8 @@ export class PartitionLog {
    *
    * @throws StorageError
    */
-  deleteOldSegments(confirmedOffset = 0): number {
-    const count = this.state.onStorage(() => deleteOldSegments(this.state, confirmedOffset));
+  deleteOldSegments(confirmedOffset = 0, maxCount = Number.POSITIVE_INFINITY): number {
+    const count = this.state.onStorage(() => deleteOldSegments(this.state, { confirmedOffset, maxCount }));
     if (count > 0) this.#onFuture((future) => future.followStart(this));
     return count;
   }

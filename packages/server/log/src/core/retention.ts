@@ -33,10 +33,17 @@ type Reason = 'log start offset' | 'retention size' | 'retention time';
  */
 const MAX_DUE_SEGMENTS = 100;
 
+interface Limits {
+  /** See `PartitionLog.deleteOldSegments`. */
+  readonly confirmedOffset: number;
+  /** The most segments to delete for one reason. */
+  readonly maxCount: number;
+}
+
 /** Deletes the segments that the configuration no longer retains; returns their number. */
-export function deleteOldSegments(state: LogState, confirmedOffset: number): number {
+export function deleteOldSegments(state: LogState, limits: Limits): number {
   state.tiering.dueOffset = 0;
-  const deleted = deleteBeforeLogStart(state);
+  const deleted = deleteBeforeLogStart(state, limits);
   // A future log has no retention of its own: it follows the start offset of the current log.
   const { config } = state;
   if (state.isFuture || !(config.delete || config.copiesToRemote)) return deleted;
@@ -47,17 +54,20 @@ export function deleteOldSegments(state: LogState, confirmedOffset: number): num
   // segment would raise the log start offset past all remote segments, and so drop them too. But the remote segments
   // need not have expired just because the local segment has.
   const passesRemote = !config.copiesToRemote && state.localStartOffset > state.logStartOffset;
-  const bySize = deleteBeyondSize(state, bytes, confirmedOffset);
-  return deleted + bySize + (passesRemote ? 0 : deleteOlder(state, ms, confirmedOffset));
+  const bySize = deleteBeyondSize(state, bytes, limits);
+  return deleted + bySize + (passesRemote ? 0 : deleteOlder(state, ms, limits));
 }
 
-/** Reads the timestamps that retention by time will need. */
+/** The periodic retention deletes this many segments at a time, and then waits for the disk. */
+export const SEGMENTS_PER_STEP = 8;
+
+/** Reads the timestamps that the next step of retention by time will need. */
 export function preloadRetention(state: LogState): void {
   const { config, segments, environment } = state;
   const retentionMs = config.copiesToRemote ? config.localRetentionMs : config.delete ? config.retentionMs : -1;
   if (retentionMs < 0) return;
   state.onStorage(() => {
-    for (const segment of segments.all()) {
+    for (const segment of segments.all().slice(0, SEGMENTS_PER_STEP)) {
       if (segment.size === 0 || environment.clock.nowMs() - segment.largestTimestamp <= retentionMs) return;
       if (!segment.timestamps.verify()) return;
     }
@@ -85,26 +95,26 @@ export function maybeIncrementLogStartOffset(state: LogState, offset: number): E
   return ErrorCode.NONE;
 }
 
-function deleteBeforeLogStart(state: LogState): number {
+function deleteBeforeLogStart(state: LogState, { maxCount }: Limits): number {
   return deleteWhile(
     state,
     'log start offset',
-    state.logStartOffset,
+    { confirmedOffset: state.logStartOffset, maxCount },
     (_segment, next) => next !== undefined && next.baseOffset <= state.logStartOffset,
   );
 }
 
-function deleteBeyondSize(state: LogState, retentionBytes: number, confirmedOffset: number): number {
+function deleteBeyondSize(state: LogState, retentionBytes: number, limits: Limits): number {
   let excess = state.segments.sizeInBytes - retentionBytes;
   if (retentionBytes < 0 || excess < 0) return 0;
-  return deleteWhile(state, 'retention size', confirmedOffset, (segment) => {
+  return deleteWhile(state, 'retention size', limits, (segment) => {
     if (excess - segment.size < 0) return false;
     excess -= segment.size;
     return true;
   });
 }
 
-function deleteOlder(state: LogState, retentionMs: number, confirmedOffset: number): number {
+function deleteOlder(state: LogState, retentionMs: number, limits: Limits): number {
   if (retentionMs < 0) return 0;
   const nowMs = state.environment.clock.nowMs();
   // In a tiered log, use the file's modification time if the segment's timestamp lies in the future. Otherwise this
@@ -115,13 +125,13 @@ function deleteOlder(state: LogState, retentionMs: number, confirmedOffset: numb
   // Check the segment's age again after verifying its timestamps, because the verification may find a later timestamp.
   const isDeletable = (segment: LogSegment): boolean =>
     isExpired(segment) && hasVerifiedTimestamps(state, segment) && isExpired(segment);
-  return deleteWhile(state, 'retention time', confirmedOffset, isDeletable);
+  return deleteWhile(state, 'retention time', limits, isDeletable);
 }
 
 function deleteWhile(
   state: LogState,
   reason: Reason,
-  confirmedOffset: number,
+  { confirmedOffset, maxCount }: Limits,
   isDeletable: (segment: LogSegment, next: LogSegment | undefined) => boolean,
 ): number {
   const all = state.segments.all();
@@ -135,7 +145,7 @@ function deleteWhile(
     if (state.config.copiesToRemote && !isSafeInRemote(state, endOffset, next === undefined)) break;
     if (!state.config.copiesToRemote || endOffset <= confirmedOffset) deletable.push(segment);
     else state.tiering.dueOffset = Math.max(state.tiering.dueOffset, endOffset);
-    if (index + 1 - deletable.length >= MAX_DUE_SEGMENTS) break;
+    if (index + 1 - deletable.length >= MAX_DUE_SEGMENTS || deletable.length === maxCount) break;
   }
 
   return deletable.length > 0 && deleteSegments(state, deletable, reason) ? deletable.length : 0;

@@ -11,7 +11,7 @@ import type { PartitionLog } from '../core/partition-log.ts';
 import { preloadRetention } from '../core/retention.ts';
 import type { LogDirectory } from './log-directory.ts';
 import type { OffsetCheckpoint } from './offset-checkpoint.ts';
-import { type LogVisitor, visitLogs } from './visit-logs.ts';
+import { applyRetention, type LogVisitor, visitLogs } from './visit-logs.ts';
 
 /** The intervals of the tasks, with Kafka's configuration names in comments. */
 export interface MaintenanceIntervals {
@@ -96,7 +96,7 @@ export class LogMaintenance {
     const unowned = (log: PartitionLog): boolean => !this.#owner.isLeftToCleaner(log);
     return this.#forEachLog(
       logs,
-      (log) => unowned(log) && log.deleteOldSegments(),
+      (log) => unowned(log) && applyRetention(log),
       (log) => preloadRetention(log.state),
     );
   }

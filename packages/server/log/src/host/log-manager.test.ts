@@ -432,3 +432,22 @@ describe('compaction in LogManager', () => {
     }
   });
 });
+
+test('deletes many expired segments in one check, but only a few at a time', async (t) => {
+  const fixture = new Fixture();
+  fixture.config = { ...defaultLogConfig, retentionBytes: 0 };
+  const manager = await fixture.open();
+  const log = manager.getOrCreate(at('t'));
+  for (let count = 0; count < 20; count++) {
+    fixture.append(manager, 't', 0, 'a');
+    log.roll();
+  }
+  log.updateHighWatermark(20);
+
+  const { mock } = t.mock.method(log, 'deleteOldSegments');
+  await manager.deleteExpired();
+  assert.deepEqual(
+    mock.calls.map(({ result }) => result),
+    [8, 8, 4],
+  );
+});

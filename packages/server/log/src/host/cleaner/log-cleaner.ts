@@ -35,7 +35,7 @@ import type { PartitionLog } from '../../core/partition-log.ts';
 import { preloadRetention } from '../../core/retention.ts';
 import { hasOverflow } from '../../core/segment-split.ts';
 import { discardSplit, writeSplit } from '../split-segment.ts';
-import { visitLogs } from '../visit-logs.ts';
+import { applyRetention, type LogVisitor, visitLogs } from '../visit-logs.ts';
 import { CleanerCheckpoints } from './cleaner-checkpoints.ts';
 import { CleanerMetrics } from './cleaner-metrics.ts';
 import { LoopRunner } from './loop-runner.ts';
@@ -409,11 +409,11 @@ export class LogCleaner {
 
   /** Applies retention and the log start offset to compacted logs that are not being cleaned. */
   #deleteOldSegments(): Promise<void> {
-    return this.#forEachFree((log) => log.deleteOldSegments());
+    return this.#forEachFree(applyRetention);
   }
 
   /** Visits the compacted logs that are not being cleaned, and yields to the event loop from time to time. */
-  async #forEachFree(visit: (log: PartitionLog) => void): Promise<void> {
+  async #forEachFree(visit: LogVisitor['visit']): Promise<void> {
     const { clock } = this.#owner;
     await visitLogs(clock, this.#owner.logs(), {
       isWanted: (log) => log.config.compact && this.#isCleanable(log),
