@@ -174,7 +174,7 @@ function install({ directory, trace, fault }: FaultOrder): void {
   };
 
   const isWatched = (target: unknown): boolean => isCounted(target) || paths.has(target as number);
-  const pooled = (['open', 'writev', 'ftruncate', 'rename', 'unlink', 'utimes'] as const).map((name) => [
+  const pooled = (['open', 'writev', 'ftruncate', 'rename', 'unlink', 'mkdir', 'utimes'] as const).map((name) => [
     name,
     inLaterTurn(blocking[`${name}Sync`] as Call, platform[name] as Call, isWatched),
   ]);
