@@ -18,12 +18,8 @@ const GROUPS: Readonly<Record<string, readonly (readonly [scenario: string, metr
   'Three nodes, three replicas, light traffic in small batches': [
     ['small-batches', 'brokerUsPerRecord', 'CPU time per record, 100 active partitions'],
     ['idle-partitions-10000', 'brokerUsPerRecord', 'CPU time per record, 10,000 idle partitions'],
-    ['idle-partitions-10000', 'p50Ms', 'Median latency, 10,000 idle partitions'],
   ],
-  'One node, while four backfills read from the disk': [
-    ['backfill', 'p99Ms', 'p99 latency of live traffic'],
-    ['backfill', 'backfillMbPerSecond', 'Throughput of the backfills'],
-  ],
+  'One node, while four backfills read from the disk': [['backfill', 'p99Ms', 'p99 latency of live traffic']],
   'One node': [
     ['produce-1k', 'recordsPerSecond', 'Produce 1 KiB records, one producer'],
     ['produce-100b-4c', 'recordsPerSecond', 'Produce 100 B records, four producers'],
